@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -243,7 +244,7 @@ public final class Dev implements Callable<Integer> {
             context.out().println("Ctrl-C stops everything.");
             context.out().flush();
             if (!fakeNodes.isEmpty()) {
-                announceFakes(until, session);
+                announceFakes(until, session, directory);
             }
         }
     }
@@ -272,7 +273,7 @@ public final class Dev implements Callable<Integer> {
         return FakeNodesOption.parse(fakeNodes);
     }
 
-    private void announceFakes(Poller until, Session session) {
+    private void announceFakes(Poller until, Session session, Path directory) {
         if (pool) {
             FakePool.apply(session, fakes());
             context.out()
@@ -281,13 +282,21 @@ public final class Dev implements Callable<Integer> {
             context.out().flush();
             return;
         }
-        int wanted = fakes().count() + 1;
+        int wanted = fakes().count() - countDown(directory) + 1;
         until.found(
                 "the simulated nodes",
                 READY_MAX.multipliedBy(2),
                 () -> status(session).filter(seen -> seen.getNodesReady() >= wanted));
         context.out().println(wanted - 1 + " simulated nodes are ready.");
         context.out().flush();
+    }
+
+    /** Counts the simulated nodes that files of an earlier run keep down. */
+    private int countDown(Path directory) {
+        Path down = directory.resolve("fake-nodes/data/down");
+        return (int) IntStream.range(0, fakes().count())
+                .filter(node -> Files.exists(down.resolve(FakeNodes.name(node))))
+                .count();
     }
 
     private static Optional<GetStatusResponse> status(Session session) {

@@ -29,8 +29,22 @@ record MaintenanceCalls(Session session, String name) {
                 .getMaintenance();
     }
 
+    void create(Maintenance.Builder maintenance, String requestId) {
+        try {
+            put(maintenance, 0, requestId);
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_ALREADY_EXISTS) {
+                throw refused;
+            }
+            throw CliException.refused("ALREADY_EXISTS: maintenance " + name
+                    + " (expected: a new name)\nssctl maintenance status " + name
+                    + " shows it, and ssctl delete maintenance "
+                    + name + " frees the name.");
+        }
+    }
+
     /** Stores the maintenance if it has this revision, or for 0 if it does not exist. */
-    void put(Maintenance.Builder maintenance, long revision, String requestId) {
+    private void put(Maintenance.Builder maintenance, long revision, String requestId) {
         session.call(
                 ConfigurationGrpc.getApplyResourcesMethod(),
                 ApplyResourcesRequest.newBuilder()

@@ -98,7 +98,7 @@ public final class MaintenanceStart extends ClusterCommand {
         members.forEach(member -> maintenance.addNodes(member.getName()));
         maintenance.setLevel(level.isBlank() ? innermostLevel(members) : level.strip());
         MaintenanceCalls calls = new MaintenanceCalls(session, name);
-        calls.put(maintenance, 0, mutation.requestId());
+        calls.create(maintenance, mutation.requestId());
         context.out().println(plan(calls.get()));
         if (wait) {
             new MaintenanceWait(context, calls).run();

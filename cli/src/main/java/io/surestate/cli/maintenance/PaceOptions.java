@@ -66,6 +66,10 @@ final class PaceOptions {
         if (text.equalsIgnoreCase("none")) {
             return 0;
         }
+        if (text.matches("(?s).*\\s\\p{Alpha}.*|\\p{Alpha}.*")) {
+            throw CliException.usage(Names.message(
+                    "--deadline", text, "a duration such as 3d, a time such as 2031-01-31T22:00, or none"));
+        }
         return text.matches("\\d{4}-.*")
                 ? StartTime.millis("--deadline", text, ZoneOffset.UTC)
                 : LongMath.saturatedAdd(nowMillis, positive("--deadline", text));

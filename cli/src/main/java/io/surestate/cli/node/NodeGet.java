@@ -113,9 +113,7 @@ public final class NodeGet extends ClusterCommand {
                 .row("State:", NodeText.condition(node))
                 .pair("Reason:", node.getStatus().getReason())
                 .pair("Topology:", NodeText.location(node, domains.names()))
-                .pair(
-                        "Service due:",
-                        domains.due(DomainNames.text(node.getSpec().getDomainsList())))
+                .pair("Domain due:", domains.due(DomainNames.text(node.getSpec().getDomainsList())))
                 .pair("Labels:", NodeText.labels(node))
                 .pair("Host:", node.getSpec().getHostname())
                 .pair("System:", node.getSpec().getOs())

@@ -46,7 +46,12 @@ public final class NvlinkNames {
 
     /** Says why a value of {@link #LABEL} cannot be a name. */
     public static Optional<String> problem(String value) {
-        return Names.labelProblem("label " + LABEL, value);
+        return Names.labelProblem("label " + LABEL, value)
+                .or(() -> Optional.of(Names.message(
+                                "label " + LABEL,
+                                value,
+                                "a name that does not begin with " + PREFIX + ", as those of unnamed racks do"))
+                        .filter(any -> value.startsWith(PREFIX)));
     }
 
     /** Maps ids to names. It omits a domain for which every rule gives the name of another. */

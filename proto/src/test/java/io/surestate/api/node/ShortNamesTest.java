@@ -40,12 +40,13 @@ class ShortNamesTest {
 
     @ParameterizedTest
     @CsvSource({
+        "n1:nvl-n3 n2 | n3 n4,                      nvl-n1 nvl-n3",
         "n9 n10 | n11 n12,                          nvl-n9 nvl-n11",
         "r07-t01 r07-t02 spare | r08t1.example.org, r07 r08",
         "gb200-01 gb200-02 | gb200-03,              nvl-gb200-01 nvl-gb200-03",
         "a1 a2:left | b1:right b2:right b3:left,    left right",
         "a1:same | b1:same,                         nvl-a1 nvl-b1",
-        "a1:$(x) | b1:nvl-c1 | c1.x | d.y | d.z,    nvl-a1 nvl-c1 nvl-c1.x nvl-d.y nvl-d.z",
+        "a1:$(x) | b1@nvl-c1 | c1.x | d.y | d.z,    nvl-a1 nvlink=nvl-c1 nvl-c1.x nvl-d.y nvl-d.z",
         "a1@r7 a2@r7 | b1@r8 | b2@r8,               nvlink=r7 nvl-b1 nvl-b2",
     })
     void eachDomainHasANameOfItsOwnThatFindsItsNodes(String cluster, String expected) {

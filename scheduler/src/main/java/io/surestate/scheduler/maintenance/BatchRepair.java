@@ -100,24 +100,27 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
 
     private void check() {
         Map<String, String> regressions = regressions();
-        if (regressions.isEmpty()) {
-            batch.clearMessage();
+        // A node that is only suspected fails nothing, however long the batch has been checked.
+        Map<String, String> doubts = regressions.isEmpty()
+                ? problems((node, before) -> Optional.of("it does not answer").filter(text -> !node.ready()))
+                : regressions;
+        if (doubts.isEmpty()) {
             stayHealthy();
-        } else if (at.now() - batch.getRepairEndedMillis()
-                >= Math.min(SETTLE_MILLIS, at.maintenance().getTimeoutMillis())) {
+        } else if (!regressions.isEmpty()
+                && at.now() - batch.getRepairEndedMillis()
+                        >= Math.min(SETTLE_MILLIS, at.maintenance().getTimeoutMillis())) {
             fail(regressions);
         } else {
-            batch.clearHealthyMillis().setMessage(describe(regressions));
+            batch.clearHealthyMillis().setMessage(describe(doubts));
         }
     }
 
     private void stayHealthy() {
+        batch.clearMessage();
         if (batch.getHealthyMillis() == 0) {
             batch.setHealthyMillis(at.now());
         }
-        boolean allAnswer = problems((node, before) -> Optional.of("silent").filter(text -> !node.ready()))
-                .isEmpty();
-        if (allAnswer && at.now() - batch.getHealthyMillis() >= at.maintenance().getStableAfterMillis()) {
+        if (at.now() - batch.getHealthyMillis() >= at.maintenance().getStableAfterMillis()) {
             finish();
         }
     }

@@ -1,14 +1,15 @@
 package io.surestate.scheduler.maintenance;
 
 import io.surestate.api.v1.Cordon;
-import io.surestate.api.v1.Node;
 import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.ChangedCordon;
 import io.surestate.statemachine.maintenance.MaintenanceCordons;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Collects what one step of a maintenance wants of nodes, and finds the changes that this needs. Not thread-safe. */
 final class NodeChanges {
@@ -36,25 +37,27 @@ final class NodeChanges {
 
     void addTo(AdvanceMaintenance.Builder command) {
         String name = at.maintenance().getName();
-        cordons.forEach((node, wanted) -> at.state()
-                .node(node)
+        Stream<ChangedCordon> wanted = cordons.entrySet().stream()
+                .map(one -> ChangedCordon.newBuilder()
+                        .setNode(one.getKey())
+                        .setCordon(one.getValue())
+                        .build());
+        Stream<ChangedCordon> ended = at.state().cordonedNodes().stream()
                 .map(NodeEntry::node)
-                .filter(present -> MaintenanceCordons.mayChange(name, present) && !has(present, wanted))
-                .ifPresent(present -> command.addCordonsBuilder().setNode(node).setCordon(wanted)));
-        for (NodeEntry cordoned : at.state().cordonedNodes()) {
-            Node node = cordoned.node();
-            if (node.getStatus().getCordon().getMaintenance().equals(name) && !cordons.containsKey(node.getName())) {
-                command.addCordonsBuilder().setNode(node.getName());
-            }
-        }
+                .filter(node -> node.getStatus().getCordon().getMaintenance().equals(name)
+                        && !cordons.containsKey(node.getName()))
+                .map(node -> ChangedCordon.newBuilder().setNode(node.getName()).build());
+        Stream.concat(wanted, ended).filter(this::hasEffect).forEach(command::addCordons);
         command.addAllRepairs(repairs);
     }
 
-    private static boolean has(Node node, Cordon wanted) {
-        return node.getStatus().getCordon().toBuilder()
-                .clearPrincipal()
-                .clearSinceMillis()
-                .build()
-                .equals(wanted);
+    private boolean hasEffect(ChangedCordon change) {
+        return at.state()
+                .node(change.getNode())
+                .map(NodeEntry::node)
+                .filter(node -> !MaintenanceCordons.after(at.maintenance().getName(), node, change)
+                        .orElse(Cordon.getDefaultInstance())
+                        .equals(node.getStatus().getCordon()))
+                .isPresent();
     }
 }

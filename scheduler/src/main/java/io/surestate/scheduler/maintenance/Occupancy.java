@@ -1,5 +1,6 @@
 package io.surestate.scheduler.maintenance;
 
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.CheckpointSignal;
@@ -26,6 +27,9 @@ final class Occupancy {
     private final List<NodeEntry> nodes;
     private final List<Occupant> occupants;
     private final long lastEnd;
+    private final long emptyBy;
+    private final boolean hasNodesDown;
+    private final boolean canBeRepaired;
 
     /** An allocation leaves its node in one of these ways. */
     enum Exit {
@@ -57,6 +61,10 @@ final class Occupancy {
                 .filter(Occupant::isAwaited)
                 .mapToLong(Occupant::end)
                 .reduce(at.now(), Math::max);
+        this.emptyBy =
+                occupants.stream().anyMatch(this::mustMove) ? Math.max(lastEnd, at.now() + MOVE_MILLIS) : lastEnd;
+        this.hasNodesDown = nodes.stream().anyMatch(Occupancy::isDown);
+        this.canBeRepaired = obstacle().isEmpty() && nodesUp().stream().allMatch(Remediation::canBeRepaired);
     }
 
     private static Exit exit(Moment at, Allocation allocation) {
@@ -70,9 +78,10 @@ final class Occupancy {
         JobSpec spec = held.get().getSpec();
         boolean saves = spec.hasSavesState()
                 || spec.getCheckpoint().getSignal() != CheckpointSignal.CHECKPOINT_SIGNAL_UNSPECIFIED;
-        return at.maintenance().getMoveJobs() && saves && !spec.getNoRequeue() && !spec.getIgnoreCordons()
-                ? Exit.CHECKPOINT
-                : Exit.END;
+        boolean mustStay = spec.getNoRequeue()
+                || spec.getIgnoreCordons()
+                || spec.getGroupsList().stream().anyMatch(BatchSupervisor::forbidsRequeue);
+        return at.maintenance().getMoveJobs() && saves && !mustStay ? Exit.CHECKPOINT : Exit.END;
     }
 
     /** A suspected node is not down, since it may only have missed some heartbeats. */
@@ -92,7 +101,7 @@ final class Occupancy {
     }
 
     boolean hasNodesDown() {
-        return nodes.stream().anyMatch(Occupancy::isDown);
+        return hasNodesDown;
     }
 
     List<Occupant> occupants() {
@@ -111,7 +120,7 @@ final class Occupancy {
 
     /** Returns when the batch should be empty at the latest, or {@link LastEnds#NEVER}. */
     long emptyBy() {
-        return occupants.stream().anyMatch(this::mustMove) ? Math.max(lastEnd, at.now() + MOVE_MILLIS) : lastEnd;
+        return emptyBy;
     }
 
     /** Says why no repair could begin even if the batch were empty. */
@@ -127,7 +136,7 @@ final class Occupancy {
     }
 
     boolean canBeRepaired() {
-        return obstacle().isEmpty() && nodesUp().stream().allMatch(Remediation::canBeRepaired);
+        return canBeRepaired;
     }
 
     /** Says what an emptying batch waits for. The text changes rarely, since each change is a log entry. */

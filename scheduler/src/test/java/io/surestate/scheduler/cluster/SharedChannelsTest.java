@@ -12,6 +12,8 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.Placement;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.RemoveNode;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.summary.JobPlacements;
@@ -68,6 +70,25 @@ class SharedChannelsTest {
         assertThat(channels("prefill")).containsExactly("b:1");
         assertThat(channels("decode")).containsExactly("b:1");
         assertThat(channels("foreign")).containsExactly("b:2");
+    }
+
+    @Test
+    void aGangWithAChannelGrowsAfterANodeWasRemoved() {
+        nodes("a", 8, "a1", "a2", "a3");
+        Job.Builder elastic = job("t", "elastic", 4, 8, 10 * HOUR);
+        elastic.getSpecBuilder().getGroupsBuilder(0).setMinCount(2);
+        cluster.run(job("t", "other", 1, 8, HOUR));
+        String removed = cluster.nodesOf("other").get(0);
+        cluster.run(elastic);
+        cluster.cluster.finish(cluster.live("other").getUid());
+        cluster.cluster.fence(removed, "no power");
+        cluster.cluster.apply(
+                Envelope.newBuilder().setRemoveNode(RemoveNode.newBuilder().setNode(removed)));
+
+        nodes("a", 8, "a4", "a5");
+        cluster.pass(HOUR);
+
+        assertThat(cluster.nodesOf("elastic")).hasSize(4);
     }
 
     @Test

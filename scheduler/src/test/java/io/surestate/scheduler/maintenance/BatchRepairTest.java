@@ -174,6 +174,23 @@ class BatchRepairTest {
     }
 
     @Test
+    void aRepairedNodeThatFallsSilentHoldsUpTheOthers() {
+        test.run(on("b0", "on-b", REPAIR + 2 * MINUTE));
+        test.run(on("c0", "on-c", HOUR));
+        racks.start(maintenance -> maintenance.setMaxUnavailable(2));
+        racks.pass(REPAIR);
+
+        test.cluster.apply(Envelope.newBuilder()
+                .setSuspectNode(SuspectNode.newBuilder()
+                        .setNode("a1")
+                        .setEpoch(racks.status("a1").getEpoch())));
+        racks.pass(5 * MINUTE);
+
+        assertThat(racks.batches()).isEqualTo("CHECKING EMPTYING PENDING");
+        assertThat(racks.stored().getStatus().getMessage()).isEqualTo("a: node a1: it does not answer");
+    }
+
+    @Test
     void aRackMayTakeAWhileToRegisterWithItsFabric() {
         racks.start(any -> {});
         test.conditions("a1", "nvlink-fabric");

@@ -8,11 +8,15 @@ import static io.surestate.scheduler.maintenance.MaintainedRacks.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.summary.DomainSummaries;
@@ -189,6 +193,61 @@ class EmptyingTest {
         assertThat(racks.status("a0").getCordon().getDeadlineMillis())
                 .as("it stays at most as long as the job beside it")
                 .isEqualTo(START + HOUR);
+    }
+
+    @Test
+    void aBatchScriptThatForbidsARequeueIsNotMoved() {
+        Job.Builder script = on("a0", "script", 20 * HOUR);
+        script.getSpecBuilder().getSavesStateBuilder();
+        script.getSpecBuilder()
+                .getGroupsBuilder(0)
+                .clearCommand()
+                .addAllCommand(List.of(BatchSupervisor.PROGRAM, "requeue=0", "--"));
+        test.run(script);
+
+        racks.start(maintenance -> maintenance.setMoveJobs(true).setMaxUnavailable(3));
+
+        assertThat(racks.status("a0").hasCordon()).isFalse();
+    }
+
+    @Test
+    void aDeadlineAlsoDrainsTheNodesThatAnOperatorHasClosedAndRestoresTheirCordons() {
+        for (String node : List.of("a0", "a1", "b0")) {
+            test.run(on(node, "on-" + node, 0));
+            test.cluster.apply(Envelope.newBuilder()
+                    .setPrincipal("alice")
+                    .setCordonNode(CordonNode.newBuilder()
+                            .setNode(node)
+                            .setReason("fan")
+                            .setDrain(node.equals("a1"))
+                            .setDeadlineAfterMillis(node.equals("a1") ? 9 * HOUR : 0)));
+        }
+        List<Cordon> before =
+                List.of(racks.status("a0").getCordon(), racks.status("a1").getCordon());
+
+        racks.start(maintenance -> maintenance.setMaxUnavailable(3).setDeadlineMillis(START + MINUTE));
+
+        assertThat(List.of("a0", "a1", "b0"))
+                .allMatch(node -> racks.status(node).getCordon().getDeadlineMillis() == START);
+        test.cluster.apply(
+                Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("b0")));
+        test.running().forEach(job -> test.cluster.finish(job.getUid()));
+        racks.pass(HOUR);
+        assertThat(racks.phase()).isEqualTo("COMPLETED");
+        assertThat(racks.cordoned()).containsExactly("a0", "a1");
+        assertThat(List.of(racks.status("a0").getCordon(), racks.status("a1").getCordon()))
+                .isEqualTo(before);
+    }
+
+    @Test
+    void aJobNamesTheReservationThatKeepsItWaiting() {
+        MaintainedRacks many = new MaintainedRacks("a", "b", "c", "d", "e", "f");
+        "abcdef".chars().forEach(rack -> many.test.run(on((char) rack + "0", "on-" + (char) rack, HOUR)));
+        many.start(maintenance -> maintenance.setMaxUnavailable(6));
+
+        many.test.run(on("f1", "long", 3 * HOUR));
+
+        assertThat(many.test.waitReason("long")).isEqualTo("RESERVATION update.6");
     }
 
     @Test

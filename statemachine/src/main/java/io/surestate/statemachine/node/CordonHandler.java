@@ -112,6 +112,8 @@ public final class CordonHandler {
         NodeStatus.Builder status = opened.getStatusBuilder();
         if (!outlastsUncordon(status.getCordon())) {
             status.clearCordon();
+        } else {
+            status.getCordonBuilder().clearReplaced();
         }
         NodeStarts.clear(status);
         if (txn.hasLevel(FeatureLevels.UNCORDON_ENDS_PROBATION)) {

@@ -98,7 +98,9 @@ public final class ImexShortage {
         Map<String, OptionalInt> own = new TreeMap<>();
         Map<String, Boolean> contested = new TreeMap<>();
         return scope.filter(name -> {
-            NodeSpec node = state.node(name).orElseThrow().node().getSpec();
+            // The scheduler keeps an empty row for a node that has been removed.
+            NodeSpec node =
+                    state.node(name).map(known -> known.node().getSpec()).orElse(NodeSpec.getDefaultInstance());
             String domain = Supernodes.nvlinkDomain(node);
             OptionalInt number = own.computeIfAbsent(domain, used::in);
             return number.isEmpty()

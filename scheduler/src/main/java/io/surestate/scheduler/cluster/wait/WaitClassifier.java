@@ -17,6 +17,7 @@ import io.surestate.scheduler.view.DomainViews;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the code for a job that did not fit. It blames a constraint only if the job would fit without it, and searches
@@ -122,7 +123,7 @@ final class WaitClassifier {
                 : Optional.empty();
     }
 
-    /** Returns a window without which the gang would fit, or else the first window. */
+    /** Returns a window without which the gang would fit, or else one that has nodes on which it would fit. */
     private Window blocking(PendingGang gang, List<Window> closed) {
         return closed.stream()
                 .limit(WINDOWS_MAX)
@@ -133,6 +134,12 @@ final class WaitClassifier {
                                         .filter(other -> !other.equals(window))
                                         .toList()))
                 .findFirst()
+                .or(() -> {
+                    Set<String> nodes = present.probe(gang, NodeScope.ALL);
+                    return closed.stream()
+                            .filter(window -> nodes.stream().anyMatch(window::hasNode))
+                            .findFirst();
+                })
                 .orElse(closed.get(0));
     }
 
