@@ -3,6 +3,7 @@ package io.surestate.scheduler.maintenance;
 import io.surestate.api.HostRanges;
 import io.surestate.api.Ranges;
 import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.NodeBaseline;
 import io.surestate.statemachine.health.Remediation;
@@ -51,7 +52,6 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 .clearRepairEndedMillis()
                 .clearHealthyMillis()
                 .clearFinishedMillis()
-                .clearFailed()
                 .clearMessage();
     }
 
@@ -134,12 +134,14 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 .addAllMissed(missed)
                 .clearHealthyMillis()
                 .clearBaselines()
+                .clearFailed()
                 .clearMessage();
     }
 
     private void fail(Map<String, String> problems) {
         batch.setPhase(BatchPhase.BATCH_PHASE_FAILED)
                 .setFinishedMillis(at.now())
+                .clearFailed()
                 .addAllFailed(problems.keySet())
                 .setMessage(describe(problems));
     }
@@ -156,8 +158,11 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
 
     /** Keeps the nodes cordoned whose repair has begun. */
     void keepClosed() {
-        batch.getBaselinesList()
-                .forEach(node -> changes.keep(node.getNode(), at.cordon().build()));
+        Cordon.Builder cordon = at.cordon();
+        if (batch.getPhase() == BatchPhase.BATCH_PHASE_FAILED) {
+            cordon.setReason("maintenance " + at.maintenance().getName() + " has failed: " + batch.getMessage());
+        }
+        batch.getBaselinesList().forEach(node -> changes.keep(node.getNode(), cordon.build()));
     }
 
     private Map<String, String> regressions() {

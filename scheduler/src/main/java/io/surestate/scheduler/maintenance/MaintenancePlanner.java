@@ -70,8 +70,9 @@ public final class MaintenancePlanner {
                         - batches.stream().filter(Maintenances::isClosed).count();
         Set<Integer> chosen = new TreeSet<>();
         BatchChoice.of(waiting, slots, at.now() + timetable.repairMillis()).forEach(one -> chosen.add(one.index()));
-        // A batch that has come back unhealthy may yet recover, but until then it holds up all others.
-        boolean mayRepair = unhealthyBatch().isEmpty();
+        // A batch that has come back unhealthy holds up all others until it has recovered, by itself or by a retry.
+        boolean mayRepair =
+                unhealthyBatch().isEmpty() && batches.stream().allMatch(batch -> batch.getFailedCount() == 0);
         for (BatchChoice.Candidate one : waiting) {
             if (!chosen.contains(one.index())) {
                 one.batch()

@@ -65,7 +65,9 @@ final class ServiceWaits {
                 .setMessage(Tasks.cut("replica " + replica.getName() + " is split over "
                         + (domains.size() == 2 ? String.join(" and ", domains) : domains.size() + " domains")
                         + " where " + Words.counted(placement.getFewestDomains(), "domain") + " could hold it; "
-                        + (replaces ? "it is replaced when there is room" : "rollout.replaceSplit would replace it")))
+                        + (replaces
+                                ? "it is replaced when there is room and all replicas have been ready for a minute"
+                                : "rollout.replaceSplit would replace it")))
                 .build();
     }
 

@@ -9,6 +9,7 @@ import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.usage.LastEnds;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -41,17 +42,19 @@ final class DueServices {
                 add(entry.node().getName(), DueCause.DUE_CAUSE_DRAIN, cordon.getReason(), cordon.getSinceMillis());
             }
         }
+        Map<String, Long> ends = LastEnds.ofMaintenanceReservations(state, now);
         ResourceKinds.MAINTENANCE.in(state).values().stream()
                 .filter(maintenance -> !Maintenances.isFinished(maintenance))
-                .forEach(this::addBatches);
+                .forEach(maintenance -> addBatches(maintenance, ends));
     }
 
     /** A pending batch is not due yet. Otherwise every rack would be, for days. */
-    private void addBatches(Maintenance maintenance) {
+    private void addBatches(Maintenance maintenance, Map<String, Long> ends) {
         for (AdvanceReservation window : maintenance.getStatus().getReservationsList()) {
+            // Beside a job without a time limit the window keeps moving, so its start says nothing.
+            long from = ends.getOrDefault(window.getName(), 0L) == LastEnds.NEVER ? 0 : window.getStartMillis();
             window.getNodesList()
-                    .forEach(node ->
-                            add(node, DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), window.getStartMillis()));
+                    .forEach(node -> add(node, DueCause.DUE_CAUSE_MAINTENANCE, maintenance.getName(), from));
         }
         for (MaintenanceBatch batch : maintenance.getStatus().getBatchesList()) {
             batch.getBaselinesList()

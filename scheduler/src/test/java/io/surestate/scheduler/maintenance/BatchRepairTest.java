@@ -60,8 +60,10 @@ class BatchRepairTest {
         assertThat(racks.stored().getStatus().getMessage())
                 .isEqualTo("a: node a1: the repair hook failed: exit code 3");
         assertThat(racks.cordoned()).containsExactly("a0", "a1");
+        assertThat(racks.status("a0").getCordon().getReason()).startsWith("maintenance update has failed: node a1: ");
         racks.results.clear();
-        racks.change(maintenance -> maintenance.setRetries(1));
+        racks.change(maintenance -> maintenance.setRetries(1).setMaxUnavailable(2));
+        assertThat(racks.repairs).as("nothing else until the retry has worked").containsExactly("a0", "a1", "a1");
         racks.pass(HOUR);
         assertThat(racks.repairs).containsExactly("a0", "a1", "a1", "b0", "b1", "c0", "c1");
         assertThat(racks.phase()).isEqualTo("COMPLETED");

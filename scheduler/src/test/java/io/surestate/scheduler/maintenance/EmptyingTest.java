@@ -155,6 +155,10 @@ class EmptyingTest {
 
         assertThat(test.startOf("short")).isEqualTo(5 * HOUR);
         assertThat(racks.stored().getStatus().getExpectedEndMillis()).isZero();
+        assertThat(DomainSummaries.of(test.state(), test.now(), List.of(), BackfillReservations.NONE)
+                        .getDomains(0)
+                        .getDue())
+                .matches(due -> due.getNodes() == 2 && due.getFromMillis() == 0);
         assertThat(racks.stored().getStatus().getBatches(0).getMessage())
                 .isEqualTo("waits for job t/on-a, which has no time limit");
         test.run(on("c1", "last", 3 * HOUR));

@@ -4,6 +4,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Maintenance;
 import io.surestate.statemachine.state.Change;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +24,11 @@ final class MoveWaitRules {
             reservations.put(put.name(), reservation);
         } else if (change instanceof Change.ResourceDeleted deleted && deleted.object() instanceof AdvanceReservation) {
             reservations.remove(deleted.name());
+        } else if (change instanceof Change.ResourcePut put && put.object() instanceof Maintenance maintenance) {
+            reservations.values().removeIf(old -> old.getMaintenance().equals(put.name()));
+            maintenance.getStatus().getReservationsList().forEach(window -> reservations.put(window.getName(), window));
+        } else if (change instanceof Change.ResourceDeleted deleted && deleted.object() instanceof Maintenance) {
+            reservations.values().removeIf(old -> old.getMaintenance().equals(deleted.name()));
         } else if (change instanceof Change.JobFinished finished) {
             ends.remove(finished.job().getUid());
         } else if (change instanceof Change.JobPut put) {

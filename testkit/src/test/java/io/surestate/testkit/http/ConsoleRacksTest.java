@@ -131,6 +131,18 @@ class ConsoleRacksTest {
                 .collect(Collectors.joining(" ", " ", " "));
     }
 
+    @Test
+    void aPoolNamesItsRack() {
+        api.post(
+                        "/v1/resources:apply",
+                        "{'resources': [{'fabricpool': {'name': 'cxl', 'type': 'MEMORY', 'capacity': '1Ti', 'domain': {'nvlink': 'nvl-fake-00054'}}}]}")
+                .json(200);
+
+        show("pools");
+
+        browser.awaitText("main", "nvlink nvl-fake-00054");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"tenant", "job", "use", "health", "temperature"})
     void aDeadRackLooksDeadInEachColouring(String mode) throws IOException {

@@ -8,8 +8,8 @@ import { poll } from './timers.js';
 const POLL_MS = 3_000;
 
 const nodesIn = (phase) => numeric(({ status }) => status[phase] ?? 0);
-const members = ({ domain = {}, nodeSelector = [] }) =>
-  [...Object.entries(domain).map((entry) => entry.join(' ')), ...nodeSelector].join(', ') || 'All nodes';
+const membersIn = (topology) => ({ domain = {}, nodeSelector = [] }) =>
+  [...Object.entries(domain).map(([level, name]) => `${level} ${topology.nameAt(level, name)}`), ...nodeSelector].join(', ') || 'All nodes';
 
 function usedOf(read, text) {
   return keyed((row) => read(row)[0] / read(row)[1], (row) => {
@@ -19,8 +19,9 @@ function usedOf(read, text) {
 }
 
 /** @param {import('./main.js').Context} context */
-export function poolsView({ signal }) {
+export function poolsView({ topology, signal }) {
   const errors = errorBox();
+  const members = membersIn(topology);
   const tables = {
     pool: new Table({
       'Pool': (pool) => pool.name,
@@ -55,6 +56,7 @@ export function poolsView({ signal }) {
 
   poll(POLL_MS, signal, errors, async () => {
     const { resources = [] } = await get('resources', { kinds: Object.keys(tables).join() }, signal);
+    if (resources.some((each) => (each.budget ?? each.fabricpool)?.domain) && !topology.summary.total) await topology.load(signal);
     for (const [kind, table] of Object.entries(tables)) {
       table.show(resources.filter((each) => each[kind]).map((each) => ({ status: {}, ...each[kind] })));
     }

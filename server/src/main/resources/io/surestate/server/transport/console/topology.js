@@ -33,6 +33,12 @@ export class Topology {
     return this.domain(path)?.shortName ?? path;
   }
 
+  /** Returns the short name of the one domain that has this name at this level, or else the name itself. */
+  nameAt(level, name) {
+    const found = this.summary.domains.filter(({ path }) => `/${path}`.endsWith(`/${level}=${name}`));
+    return found.length === 1 ? this.nameOf(found[0].path).replace(`${level}=`, '') : name;
+  }
+
   /** @returns {string | undefined} the cause for which none of the node's unallocated devices is free */
   withheld(node) {
     return this.#withheld.get(node.name);
