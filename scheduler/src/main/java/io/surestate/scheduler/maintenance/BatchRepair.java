@@ -49,6 +49,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
     private void restart() {
         batch.setPhase(BatchPhase.BATCH_PHASE_REPAIRING)
                 .setRepairStartedMillis(at.now())
+                .setPhaseMillis(at.clusterMillis())
                 .clearRepairEndedMillis()
                 .clearHealthyMillis()
                 .clearFinishedMillis()
@@ -86,8 +87,11 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
         if (!failures.isEmpty()) {
             fail(failures);
         } else if (unfinished.isEmpty()) {
-            batch.setPhase(BatchPhase.BATCH_PHASE_CHECKING).setRepairEndedMillis(at.now());
-        } else if (at.now() - batch.getRepairStartedMillis() >= at.maintenance().getTimeoutMillis()) {
+            batch.setPhase(BatchPhase.BATCH_PHASE_CHECKING)
+                    .setRepairEndedMillis(at.now())
+                    .setPhaseMillis(at.clusterMillis());
+        } else if (at.clusterMillis() - batch.getPhaseMillis()
+                >= at.maintenance().getTimeoutMillis()) {
             fail(unfinished);
         } else {
             batch.setMessage("the repair hook runs on " + HostRanges.of(List.copyOf(unfinished.keySet())));
@@ -107,7 +111,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
         if (doubts.isEmpty()) {
             stayHealthy();
         } else if (!regressions.isEmpty()
-                && at.now() - batch.getRepairEndedMillis()
+                && at.clusterMillis() - batch.getPhaseMillis()
                         >= Math.min(SETTLE_MILLIS, at.maintenance().getTimeoutMillis())) {
             fail(regressions);
         } else {
@@ -118,9 +122,9 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
     private void stayHealthy() {
         batch.clearMessage();
         if (batch.getHealthyMillis() == 0) {
-            batch.setHealthyMillis(at.now());
+            batch.setHealthyMillis(at.clusterMillis());
         }
-        if (at.now() - batch.getHealthyMillis() >= at.maintenance().getStableAfterMillis()) {
+        if (at.clusterMillis() - batch.getHealthyMillis() >= at.maintenance().getStableAfterMillis()) {
             finish();
         }
     }
@@ -133,6 +137,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 .setFinishedMillis(at.now())
                 .addAllMissed(missed)
                 .clearHealthyMillis()
+                .clearPhaseMillis()
                 .clearBaselines()
                 .clearFailed()
                 .clearMessage();

@@ -15,6 +15,10 @@ import java.util.Optional;
  * @param now is a timestamp
  */
 record Moment(ClusterState state, Maintenance maintenance, long now) {
+    long clusterMillis() {
+        return now - state.meta().getWallOffsetMillis();
+    }
+
     /** Returns a node of the maintenance, unless it is skipped or has been removed. */
     Optional<NodeEntry> node(String name) {
         return Collections.binarySearch(maintenance.getSkipList(), name) >= 0 ? Optional.empty() : state.node(name);

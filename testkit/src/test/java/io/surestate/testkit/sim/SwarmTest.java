@@ -122,6 +122,16 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void maintenancesFinishWhileWallClocksAreSet() {
+        LongStream.rangeClosed(1, 4)
+                .mapToObj(seed ->
+                        SimSettings.of(seed).with(SimFeature.MAINTENANCE).withElectionsOnly(3_000))
+                .forEach(settings ->
+                        assertThat(Seeds.run(settings, directory).counted()).containsKey("BATCH_PHASE_DONE"));
+    }
+
+    @Test
+    @Tag("simulation")
     void jobsRollBackOrNeverStartTwice() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, 20)
