@@ -602,6 +602,21 @@ tests:
               runbook_url: docs/operate/runbook.md#surestatemanynodesunavailable
   - interval: 1m
     input_series:
+      - {series: 'surestate_cluster_maintenance_batches{instance="s1",maintenance="driver",phase="failed"}', values: '0+0x9 1+0x20'}
+      - {series: 'surestate_cluster_maintenance_batches{instance="s1",maintenance="driver",phase="repairing"}', values: '1+0x30'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SurestateMaintenanceFailed
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: SurestateMaintenanceFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, maintenance: driver}
+            exp_annotations:
+              summary: Maintenance driver has stopped
+              runbook_url: docs/operate/runbook.md#surestatemaintenancefailed
+  - interval: 1m
+    input_series:
       - {series: 'surestate_cluster_node_conditions{instance="s1",condition="disk"}', values: '2+0x30'}
     alert_rule_test:
       - eval_time: 25m
@@ -668,18 +683,3 @@ tests:
       - eval_time: 25m
         alertname: SurestateJobWaitsLong
         exp_alerts: []
-  - interval: 1m
-    input_series:
-      - {series: 'surestate_cluster_maintenance_batches{instance="s1",maintenance="driver",phase="failed"}', values: '0+0x9 1+0x20'}
-      - {series: 'surestate_cluster_maintenance_batches{instance="s1",maintenance="driver",phase="repairing"}', values: '1+0x30'}
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: SurestateMaintenanceFailed
-        exp_alerts: []
-      - eval_time: 15m
-        alertname: SurestateMaintenanceFailed
-        exp_alerts:
-          - exp_labels: {severity: warning, maintenance: driver}
-            exp_annotations:
-              summary: Maintenance driver has stopped
-              runbook_url: docs/operate/runbook.md#surestatemaintenancefailed

@@ -157,10 +157,16 @@ class RollingMaintenanceTest {
                     0,
                     "ssctl maintenance start update 'n[1-2]' --move-jobs --stable-after 1s --reason 'driver $(590)'");
             eventually(() -> assertThat(lines("repairs")).hasSize(1));
-            cluster.killServer(Integer.parseInt(api.status().getLeaderId().substring(1)) - 1);
+            int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+            cluster.killServer(leader);
             Files.createFile(directory.resolve("proceed"));
 
-            assertThat(run(shell, 0, "ssctl maintenance status update --wait")).contains("2 of 2 nodes updated");
+            assertThat(run(
+                            shell,
+                            0,
+                            "ssctl --server " + layout.endpoints().get((leader + 1) % 3)
+                                    + " maintenance status update --wait"))
+                    .contains("2 of 2 nodes updated");
             assertThat(lines("repairs"))
                     .containsExactly(
                             (busy.equals("n1") ? "n2" : "n1") + " update driver $(590)",
