@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -40,6 +41,8 @@ import io.surestate.api.v1.GetOutcomeRequest;
 import io.surestate.api.v1.GetOutcomeResponse;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.GetTopologyRequest;
+import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.HoldPlanRequest;
 import io.surestate.api.v1.HoldPlanResponse;
@@ -89,6 +92,7 @@ import io.surestate.api.v1.ReleaseHoldResponse;
 import io.surestate.api.v1.RemoveNodeRequest;
 import io.surestate.api.v1.RemoveNodeResponse;
 import io.surestate.api.v1.RequestsGrpc;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetCountableRequest;
 import io.surestate.api.v1.SetCountableResponse;
 import io.surestate.api.v1.SetHistoryLimitsRequest;
@@ -115,6 +119,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A server on a real port that answers from a script: refusals while it has some, then what it was told to show. */
@@ -130,6 +135,11 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Indexes of tasks that write nothing and do not end. */
     public final Set<Integer> silentTasks = ConcurrentHashMap.newKeySet();
+
+    /** While this is set, a request for the topology gets no answer. */
+    public volatile boolean topologyHangs;
+    /** Holds how long the caller of each such request was prepared to wait. */
+    public final List<Long> topologyDeadlinesMillis = new CopyOnWriteArrayList<>();
 
     public volatile long clusterMillis;
     public volatile long frozenUntilMillis;
@@ -157,6 +167,7 @@ public final class FakeCluster implements AutoCloseable {
                     .addService(new FakeJobs())
                     .addService(new FakeAccounting())
                     .addService(new FakeForecasts())
+                    .addService(new FakeScheduling())
                     .addService(new FakeConfiguration())
                     .addService(new FakeNodes())
                     .addService(new FakeServers())
@@ -231,6 +242,19 @@ public final class FakeCluster implements AutoCloseable {
                 scripted(request, caller, ListResourcesResponse.getDefaultInstance());
             } else {
                 super.listResources(request, caller);
+            }
+        }
+    }
+
+    private final class FakeScheduling extends SchedulingGrpc.SchedulingImplBase {
+        @Override
+        public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> caller) {
+            if (topologyHangs) {
+                topologyDeadlinesMillis.add(Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS));
+            } else if (replies.containsKey(GetTopologyRequest.class)) {
+                scripted(request, caller, GetTopologyResponse.getDefaultInstance());
+            } else {
+                super.getTopology(request, caller);
             }
         }
     }

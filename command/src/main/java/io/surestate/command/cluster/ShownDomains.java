@@ -13,6 +13,7 @@ import io.surestate.api.v1.TopologySummary;
 import io.surestate.client.SurestateException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.output.Ages;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,8 @@ import java.util.Optional;
 public final class ShownDomains {
     /** This instance shows each domain as its nodes name it. */
     public static final ShownDomains NONE = new ShownDomains(TopologySummary.getDefaultInstance());
+
+    private static final Duration PROMPT = Duration.ofMillis(1_500);
 
     private final Map<String, DomainSummary> byPath = new HashMap<>();
     private final ShortNames names;
@@ -39,8 +42,19 @@ public final class ShownDomains {
     /** Asks the servers, unless none of these nodes is in a domain. */
     public static ShownDomains of(Session session, List<Node> nodes) {
         return nodes.stream().anyMatch(node -> node.getSpec().getDomainsCount() > 0)
-                ? summary(session).map(ShownDomains::new).orElse(NONE)
+                ? summaryIfPrompt(session).map(ShownDomains::new).orElse(NONE)
                 : NONE;
+    }
+
+    /** Serves commands that can print without the summary. There is none if the call fails for any reason, or is slow. */
+    public static Optional<TopologySummary> summaryIfPrompt(Session session) {
+        try {
+            return Optional.of(session.callWithin(
+                            SchedulingGrpc.getGetTopologyMethod(), GetTopologyRequest.getDefaultInstance(), PROMPT)
+                    .getSummary());
+        } catch (SurestateException unavailable) {
+            return Optional.empty();
+        }
     }
 
     /** There is none if the servers are older than 0.7.0, or the caller may not read it. */

@@ -108,6 +108,11 @@ public final class Session implements AutoCloseable {
         return clientFor(method).call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
     }
 
+    /** Makes a call with at most this timeout, for an answer that the command can do without. */
+    public <Q, R> R callWithin(MethodDescriptor<Q, R> method, Q request, Duration atMost) {
+        return clientFor(method).call(method, request, timeout.compareTo(atMost) < 0 ? timeout : atMost);
+    }
+
     /** Runs a blocking call. The session's first that lasts {@link #UNEXPLAINED_MAX} gets its explanation run, on another thread. */
     public <T> T explaining(Supplier<T> call, Runnable explanation) {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();

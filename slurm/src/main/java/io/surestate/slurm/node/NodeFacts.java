@@ -45,7 +45,7 @@ public final class NodeFacts {
     }
 
     private static Set<String> plannedNodes(Session session) {
-        return ShownDomains.summary(session).stream()
+        return ShownDomains.summaryIfPrompt(session).stream()
                 .flatMap(summary -> summary.getWithheldList().stream())
                 .filter(nodes -> nodes.getCause() == WithheldCause.WITHHELD_CAUSE_BACKFILL
                         || nodes.getCause() == WithheldCause.WITHHELD_CAUSE_PREALLOCATION)
