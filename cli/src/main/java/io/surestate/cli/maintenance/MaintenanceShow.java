@@ -1,8 +1,5 @@
 package io.surestate.cli.maintenance;
 
-import io.surestate.api.v1.ConfigResource;
-import io.surestate.api.v1.ConfigurationGrpc;
-import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.cli.resource.MaintenanceTable;
 import io.surestate.command.CliContext;
@@ -52,17 +49,9 @@ public final class MaintenanceShow extends ClusterCommand {
             Maintenance one = new MaintenanceCalls(session, name.get()).get();
             printer(output).one(Resource.of(one.getName(), one), () -> table.details(one));
         } else {
-            List<Maintenance> all = all(session);
+            List<Maintenance> all = MaintenanceCalls.all(session);
             printer(output).messages("maintenances", all, Maintenance::getName, () -> table.of(all));
         }
         return ExitCode.DONE;
-    }
-
-    private static List<Maintenance> all(Session session) {
-        ListResourcesRequest request =
-                ListResourcesRequest.newBuilder().addKinds("maintenance").build();
-        return session.call(ConfigurationGrpc.getListResourcesMethod(), request).getResourcesList().stream()
-                .map(ConfigResource::getMaintenance)
-                .toList();
     }
 }

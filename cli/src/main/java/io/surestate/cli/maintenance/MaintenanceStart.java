@@ -2,10 +2,10 @@ package io.surestate.cli.maintenance;
 
 import io.surestate.api.Words;
 import io.surestate.api.maintenance.Maintenances;
-import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.Node;
+import io.surestate.cli.node.NodeSelection;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
@@ -85,16 +85,13 @@ public final class MaintenanceStart extends ClusterCommand {
             throw CliException.usage("NODE: missing (expected: names of nodes, --domain or --level)");
         }
         Maintenance.Builder maintenance = Maintenance.newBuilder().setName(name).setReason(reason);
-        nodes.forEach(list -> maintenance.addAllNodes(named(list)));
+        List<String> names =
+                nodes.stream().flatMap(list -> named(list).stream()).toList();
         pace.applyTo(maintenance, context.time().millis());
         ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.MAINTENANCE, "for rolling maintenance");
-        List<Node> members = domains.nodes(context, session).stream()
-                .filter(DomainNames::takesCordon)
-                .toList();
-        if (domains.isGiven() && members.isEmpty()) {
-            throw CliException.refused(
-                    "ILLEGAL_STATE: the domain has only planned nodes (expected: one that has registered)");
-        }
+        NodeSelection.Found found = NodeSelection.find(context, session, names, domains);
+        List<Node> members = found.members();
+        maintenance.addAllNodes(found.named());
         members.forEach(member -> maintenance.addNodes(member.getName()));
         maintenance.setLevel(level.isBlank() ? innermostLevel(members) : level.strip());
         MaintenanceCalls calls = new MaintenanceCalls(session, name);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Reads the nodes, lists of nodes and domains that a command names. */
-final class NodeSelection {
+public final class NodeSelection {
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE",
@@ -33,7 +33,7 @@ final class NodeSelection {
      * @param members has the nodes of the given domains, without those that are only planned
      * @param cluster has all nodes if a domain was given, and is empty otherwise
      */
-    record Found(List<String> named, List<Node> members, List<Node> cluster) {
+    public record Found(List<String> named, List<Node> members, List<Node> cluster) {
         /** Names some of these nodes together. */
         String describe(List<String> nodes) {
             return NodeGroups.describe(nodes, cluster);
@@ -49,6 +49,11 @@ final class NodeSelection {
         if (words.isEmpty() && !domains.isGiven()) {
             throw CliException.usage("NODE: missing (expected: names of nodes, or --domain)");
         }
+        return find(context, session, words, domains);
+    }
+
+    /** Serves a command that declares these arguments itself. */
+    public static Found find(CliContext context, Session session, List<String> words, DomainOption domains) {
         List<String> named = new ArrayList<>();
         for (String word : words) {
             if (DomainNames.isDomain(word)) {

@@ -1,9 +1,6 @@
 package io.surestate.cli.service;
 
 import io.surestate.api.Services;
-import io.surestate.api.v1.ConfigResource;
-import io.surestate.api.v1.ConfigurationGrpc;
-import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.Service;
 import io.surestate.cli.resource.ServiceTable;
 import io.surestate.command.CliContext;
@@ -31,13 +28,9 @@ public final class ServiceList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        ListResourcesRequest request =
-                ListResourcesRequest.newBuilder().addKinds("service").build();
-        List<Service> services =
-                session.call(ConfigurationGrpc.getListResourcesMethod(), request).getResourcesList().stream()
-                        .map(ConfigResource::getService)
-                        .filter(service -> ServiceTable.isShown(service, session.tenant()))
-                        .toList();
+        List<Service> services = ServiceCalls.all(session).stream()
+                .filter(service -> ServiceTable.isShown(service, session.tenant()))
+                .toList();
         printer(output).messages("services", services, Services::key, () -> ServiceTable.of(services));
         return ExitCode.DONE;
     }
