@@ -44,8 +44,15 @@ final class ReplicaChoice {
      * @param replicas that number, or more while a preemption or a budget waits
      * @param rollout whether the version is new, so that only its available replicas count, or replaces one that has failed
      * @param split the job's uid of the split replica that is to be replaced
+     * @param replacesSplit whether a surplus replica stems from such a replacement, and not from scaling
      */
-    record Goal(long version, int desired, int replicas, RolloutProgress.Stage rollout, Optional<String> split) {}
+    record Goal(
+            long version,
+            int desired,
+            int replicas,
+            RolloutProgress.Stage rollout,
+            Optional<String> split,
+            boolean replacesSplit) {}
 
     private record Leaving(ObservedReplica replica, String reason, boolean vacates) {}
 
@@ -63,11 +70,7 @@ final class ReplicaChoice {
                 .thenComparing(next -> next.replica().replica().getVersion() == stable));
         while (current.size() > goal.replicas()) {
             ObservedReplica surplus = current.remove(0);
-            stop(
-                    surplus,
-                    surplus.replica().getSplit() && service.getRollout().getReplaceSplit()
-                            ? SPLIT
-                            : "the service was scaled down");
+            stop(surplus, surplus.replica().getSplit() && goal.replacesSplit() ? SPLIT : "the service was scaled down");
         }
         while (!leaving.isEmpty() && ready() > goal.replicas()) {
             stop(leaving.remove(0));

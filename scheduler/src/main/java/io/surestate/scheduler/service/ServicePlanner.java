@@ -40,8 +40,9 @@ public final class ServicePlanner {
      * Holds what asks for a replica to be replaced, beside a new version and a vacated node.
      *
      * @param split the job's uid of a split replica
+     * @param replacesSplit whether the replacement of a split replica is under way
      */
-    private record Demands(int blockedStops, Optional<String> split) {}
+    private record Demands(int blockedStops, Optional<String> split, boolean replacesSplit) {}
 
     /** Returns one step for each service that is not as it should be. */
     public List<ServiceStep> plan(ClusterState state, ServiceSignals signals, long nowMillis) {
@@ -72,7 +73,10 @@ public final class ServicePlanner {
                     status,
                     replicas,
                     vacated,
-                    new Demands(blockedStops.getOrDefault(key, 0), split),
+                    new Demands(
+                            blockedStops.getOrDefault(key, 0),
+                            split,
+                            replacesSplit(service) && memory.replacement.isUnderWay()),
                     nowMillis);
             if (isDue(step, nowMillis >= memory.nextMessageMillis)) {
                 memory.nextMessageMillis = nowMillis + MESSAGE_MILLIS;
@@ -121,21 +125,17 @@ public final class ServicePlanner {
         ReplicaChoice choice = new ReplicaChoice(
                 service,
                 new ReplicaChoice.Goal(
-                        version.getNumber(), status.getDesired(), wanted, rollout.stage(), demands.split()),
+                        version.getNumber(),
+                        status.getDesired(),
+                        wanted,
+                        rollout.stage(),
+                        demands.split(),
+                        demands.replacesSplit()),
                 nowMillis);
         choice.choose(replicas, vacated);
         rollout.completeIfDone(choice.staying(), choice.starts());
         boolean backsOff = choice.starts() > 0 && nowMillis < status.getBackoffUntilMillis();
-        ServiceWaits.explain(service, choice, backsOff, status);
-        if (status.getMessage().isEmpty()) {
-            choice.staying().stream()
-                    .flatMap(one -> splits
-                            .split(vacated.state(), one)
-                            .map(placement -> ServiceWaits.split(service, one.replica(), placement))
-                            .stream())
-                    .findFirst()
-                    .ifPresent(status::mergeFrom);
-        }
+        ServiceWaits.explain(service, choice, backsOff, one -> splits.split(vacated.state(), one), status);
         ReconcileService command = ReconcileService.newBuilder()
                 .setService(Services.key(service))
                 .setSeenRevision(service.getStatus().getRevision())

@@ -11,6 +11,7 @@ import io.surestate.api.v1.ServiceWait;
 import io.surestate.statemachine.job.Tasks;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Says what keeps a service from its desired state, the most serious cause first. Pure. */
@@ -19,7 +20,13 @@ final class ServiceWaits {
 
     private record Wait(ServiceWait code, String message) {}
 
-    static void explain(Service service, ReplicaChoice choice, boolean backsOff, ServiceStatus.Builder status) {
+    /** @param split gives the placement of a replica if it is split */
+    static void explain(
+            Service service,
+            ReplicaChoice choice,
+            boolean backsOff,
+            Function<ObservedReplica, Optional<JobPlacement>> split,
+            ServiceStatus.Builder status) {
         List<ObservedReplica> replicas = choice.staying();
         choice.blocked()
                 .map(why -> new Wait(ServiceWait.SERVICE_WAIT_MIN_READY, why))
@@ -51,24 +58,27 @@ final class ServiceWaits {
                                 one -> service.hasScaling() && one.load().isEmpty())
                         .map(replica -> new Wait(
                                 ServiceWait.SERVICE_WAIT_METRICS, describe(replica, "has no reading of its load"))))
+                .or(() -> replicas.stream()
+                        .flatMap(one ->
+                                split.apply(one).map(placement -> split(service, one.replica(), placement)).stream())
+                        .findFirst())
                 .ifPresent(wait -> status.setWaitsFor(wait.code()).setMessage(Tasks.cut(wait.message())));
     }
 
     /** Returns the wait and the message for a split replica. It is no wait unless the service would replace it. */
-    static ServiceStatus split(Service service, Replica replica, JobPlacement placement) {
+    private static Wait split(Service service, Replica replica, JobPlacement placement) {
         List<String> domains = placement.getDomainsList().stream()
                 .map(domain -> domain.getPath().isEmpty() ? "nodes without a domain" : domain.getShortName())
                 .toList();
         boolean replaces = service.getRollout().getReplaceSplit();
-        return ServiceStatus.newBuilder()
-                .setWaitsFor(replaces ? ServiceWait.SERVICE_WAIT_SPLIT : ServiceWait.SERVICE_WAIT_UNSPECIFIED)
-                .setMessage(Tasks.cut("replica " + replica.getName() + " is split over "
+        return new Wait(
+                replaces ? ServiceWait.SERVICE_WAIT_SPLIT : ServiceWait.SERVICE_WAIT_UNSPECIFIED,
+                "replica " + replica.getName() + " is split over "
                         + (domains.size() == 2 ? String.join(" and ", domains) : domains.size() + " domains")
                         + " where " + Words.counted(placement.getFewestDomains(), "domain") + " could hold it; "
                         + (replaces
                                 ? "it is replaced when there is room and all replicas have been ready for a minute"
-                                : "rollout.replaceSplit would replace it")))
-                .build();
+                                : "rollout.replaceSplit would replace it"));
     }
 
     private static Optional<Replica> first(List<ObservedReplica> replicas, Predicate<ObservedReplica> which) {

@@ -3,6 +3,7 @@ package io.surestate.scheduler.service;
 import io.surestate.api.v1.ReplicaState;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +18,9 @@ final class SplitReplacement {
     private static final long PAUSE_MILLIS = 60_000;
 
     private long nextAttemptMillis = Long.MIN_VALUE;
+
+    /** Holds the number of replicas that the service should have had when the present attempt began. */
+    private OptionalInt attemptAtSize = OptionalInt.empty();
 
     /**
      * Returns the job's uid of the replica.
@@ -45,7 +49,18 @@ final class SplitReplacement {
                 .filter(one -> one.is(ReplicaState.REPLICA_STATE_STARTING)
                         && !one.replica().getSplit())
                 .isPresent();
-        return split.filter(one -> isStarting || ((begins || isQueued) && hasRoom.test(one)))
+        Optional<String> chosen = split.filter(one -> isStarting || ((begins || isQueued) && hasRoom.test(one)))
                 .map(one -> one.replica().getJobUid());
+        if (chosen.isPresent()) {
+            attemptAtSize = OptionalInt.of(wanted);
+        } else if (replicas.size() <= wanted || attemptAtSize.orElse(wanted) != wanted) {
+            attemptAtSize = OptionalInt.empty();
+        }
+        return chosen;
+    }
+
+    /** Returns whether the last choice found an attempt that has begun, and whose surplus replica is not gone yet. */
+    boolean isUnderWay() {
+        return attemptAtSize.isPresent();
     }
 }

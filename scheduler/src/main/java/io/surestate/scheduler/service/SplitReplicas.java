@@ -30,9 +30,9 @@ import java.util.TreeMap;
 final class SplitReplicas {
     private static final long KEPT_MILLIS = 2_000;
 
-    private final JobPlacements placements = new JobPlacements();
-    private final UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private JobPlacements placements = new JobPlacements();
+    private UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
+    private DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<String, Optional<JobPlacement>> splits = new TreeMap<>();
     private final Map<String, Boolean> rooms = new TreeMap<>();
     private long expiresMillis = Long.MIN_VALUE;
@@ -41,8 +41,20 @@ final class SplitReplicas {
     void advance(long nowMillis) {
         if (nowMillis >= expiresMillis) {
             expiresMillis = nowMillis + KEPT_MILLIS;
+            forgetUnusedStates();
             splits.clear();
             rooms.clear();
+        }
+    }
+
+    /** Each search keeps the last state that it saw, which only pays while further searches follow. */
+    private void forgetUnusedStates() {
+        if (splits.isEmpty()) {
+            placements = new JobPlacements();
+        }
+        if (rooms.isEmpty()) {
+            tracker = new UsageTracker(new DecayedUsage(1));
+            scheduler = DefaultScheduler.probing();
         }
     }
 

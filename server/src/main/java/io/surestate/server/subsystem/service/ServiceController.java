@@ -38,6 +38,7 @@ public final class ServiceController implements Controller {
     private final Planner planner;
     private ServicePlanner services = new ServicePlanner();
     private long nextPollMillis;
+    private boolean hasPlanned;
     private int inFlight;
 
     /**
@@ -80,12 +81,16 @@ public final class ServiceController implements Controller {
     public void poll() {
         long now = context.clock().millis();
         StateView view = context.views().newest();
-        if (inFlight > 0
-                || !planner.isReady()
-                || now < nextPollMillis
-                || ReadyReplicas.services(view.state()).isEmpty()) {
+        if (inFlight > 0 || !planner.isReady() || now < nextPollMillis) {
             return;
         }
+        if (ReadyReplicas.services(view.state()).isEmpty()) {
+            // A planner that has run may hold an old state.
+            services = hasPlanned ? new ServicePlanner() : services;
+            hasPlanned = false;
+            return;
+        }
+        hasPlanned = true;
         ServicePlanner own = services;
         planner.plan(() -> commands(own, view, now), commands -> {
             inFlight = commands.size();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Replica;
+import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceWait;
 import io.surestate.api.v1.Task;
@@ -141,5 +142,34 @@ class SplitReplicaTest {
         at.pass(200);
 
         assertThat(nodes()).containsExactlyInAnyOrder("n4", "n5");
+    }
+
+    @Test
+    void aSplitReplicaThatIsScaledAwaySaysSo() {
+        start(service -> {});
+
+        at.apply(at.service().toBuilder().setReplicas(0));
+
+        assertThat(reasonOfStop()).contains("scaled down");
+    }
+
+    @Test
+    void aSplitReplicaThatIsReplacedSaysSo() {
+        start(service -> {});
+
+        freeTheThirdRack();
+
+        assertThat(reasonOfStop()).contains("more domains than it needs");
+    }
+
+    private String reasonOfStop() {
+        for (int second = 0; second < 200; second++) {
+            at.pass(1);
+            Replica first = at.status().getReplicas(0);
+            if (first.getState() == ReplicaState.REPLICA_STATE_STOPPING) {
+                return first.getMessage();
+            }
+        }
+        throw new AssertionError("the replica did not stop");
     }
 }
