@@ -80,9 +80,13 @@ public final class NodeScope {
                 : new NodeScope(plus(tests, filter::allows), only, excluded, names);
     }
 
-    /** Narrows a search to some nodes by name. A constraint that needs an explanation is a {@link NodeFilter} instead. */
+    /**
+     * Narrows a search to some nodes by name. A constraint that needs an explanation is a {@link NodeFilter} instead. The test is not
+     * asked about the empty rows that the scheduler keeps for nodes which have left its view, so it may look each name up.
+     */
     public NodeScope filter(Predicate<String> allowed) {
-        return new NodeScope(plus(tests, node -> allowed.test(node.name())), only, excluded, withheld);
+        return new NodeScope(
+                plus(tests, node -> node.hasAnything() && allowed.test(node.name())), only, excluded, withheld);
     }
 
     /** Narrows a search to these nodes. */

@@ -27,6 +27,7 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FewestDomains;
 import io.surestate.scheduler.cluster.usage.HungPaths;
@@ -121,8 +122,7 @@ final class GrowthPass {
         this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
         this.rules = new ClassRules(state);
         this.quota = new TenantUsage(new TenantTree(state.policy().tenants()));
-        this.calendar = ReservationCalendar.at(state.policy().reservations(), queue.now())
-                .with(queue.preallocated());
+        this.calendar = Calendars.of(state, queue.now()).with(queue.preallocated());
         this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
         this.reservations = queue.reservations();
         this.ends = new ImminentEnds(queue, pools);

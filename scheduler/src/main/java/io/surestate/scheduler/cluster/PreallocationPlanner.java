@@ -7,7 +7,6 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -136,9 +135,7 @@ final class PreallocationPlanner {
                                         < other.job().rhythm().end()
                                                 + other.job().runTime()))
                 .forEach(other -> taken.addAll(other.names()));
-        ReservationCalendar.at(
-                        tracker.state().policy().reservations(),
-                        Math.max(now, job.rhythm().start()))
+        tracker.reservations(Math.max(now, job.rhythm().start()))
                 .closedTo(
                         tracker.tree().path(job.tenant()),
                         2 * job.rhythm().margin() + job.latest().limit())

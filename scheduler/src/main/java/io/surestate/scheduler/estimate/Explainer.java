@@ -15,7 +15,6 @@ import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
@@ -30,6 +29,7 @@ import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.cluster.usage.ImexShortage;
@@ -230,7 +230,7 @@ public final class Explainer {
         BackfillReservations ahead = trials.queue()
                 .reservationsConcerning(job)
                 .binding(job, JobFacts.limit(job), snapshot.predict(job).orElse(JobFacts.limit(job)), snapshot.now());
-        List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
+        List<Window> closed = Calendars.of(snapshot.state(), snapshot.now())
                 .with(snapshot.preallocated())
                 .closedTo(
                         new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()),

@@ -13,6 +13,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainOffers;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.summary.NodeDevices.Size;
 import io.surestate.scheduler.view.DomainViews;
@@ -64,8 +65,7 @@ public final class DomainSummaries {
     public static TopologySummary of(
             ClusterState state, long now, List<PreallocatedNodes> preallocated, BackfillReservations reservations) {
         PlacementView.Reserved backfill = reservations.reserved();
-        ReservationCalendar calendar =
-                ReservationCalendar.at(state.policy().reservations(), now).with(preallocated);
+        ReservationCalendar calendar = Calendars.of(state, now).with(preallocated);
         return new DomainSummaries(state, calendar, backfill.nodes(), backfill.consumables())
                 .summarize(Fabric.of(state.nodes().stream()
                         .map(entry -> entry.node().getSpec().getDomainsList())

@@ -7,8 +7,8 @@ import io.surestate.api.v1.DueCause;
 import io.surestate.api.v1.DueService;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.LastEnds;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -26,8 +26,7 @@ final class DueServices {
     private final Map<String, List<DueService>> byNode = new LinkedHashMap<>();
 
     DueServices(ClusterState state, long now) {
-        for (Window window :
-                ReservationCalendar.at(state.policy().reservations(), now).windows()) {
+        for (Window window : Calendars.of(state, now).windows()) {
             if (window.reservation().getTenantsCount() == 0 && window.preempts()) {
                 window.reservation()
                         .getNodesList()

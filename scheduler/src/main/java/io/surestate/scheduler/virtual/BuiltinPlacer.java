@@ -11,11 +11,11 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.HungPaths;
 import io.surestate.scheduler.cluster.usage.RoomiestDomains;
@@ -201,9 +201,7 @@ public final class BuiltinPlacer {
         if (state.policy().reservations().isEmpty()) {
             return List.of();
         }
-        return ReservationCalendar.at(
-                        state.policy().reservations(),
-                        clusterMillis + state.meta().getWallOffsetMillis())
+        return Calendars.of(state, clusterMillis + state.meta().getWallOffsetMillis())
                 .closedTo(new TenantTree(state.policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
     }
 }

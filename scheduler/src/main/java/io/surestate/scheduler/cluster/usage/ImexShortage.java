@@ -98,9 +98,7 @@ public final class ImexShortage {
         Map<String, OptionalInt> own = new TreeMap<>();
         Map<String, Boolean> contested = new TreeMap<>();
         return scope.filter(name -> {
-            // The scheduler keeps an empty row for a node that has been removed.
-            NodeSpec node =
-                    state.node(name).map(known -> known.node().getSpec()).orElse(NodeSpec.getDefaultInstance());
+            NodeSpec node = state.node(name).orElseThrow().node().getSpec();
             String domain = Supernodes.nvlinkDomain(node);
             OptionalInt number = own.computeIfAbsent(domain, used::in);
             return number.isEmpty()

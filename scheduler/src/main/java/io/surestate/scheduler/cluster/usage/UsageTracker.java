@@ -62,8 +62,7 @@ public final class UsageTracker {
 
     private DecayedUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
-    /** Holds when the nodes of each reservation of a rolling maintenance will be empty. */
-    private Map<String, Long> emptyingEnds = new TreeMap<>();
+    private Calendars calendars = new Calendars(ClusterState.empty(), 0);
 
     private long releaseCount;
     private long inventoryChangeCount;
@@ -142,9 +141,12 @@ public final class UsageTracker {
 
     /** Returns the advance reservations and pre-allocations at a timestamp. */
     public ReservationCalendar calendar(long time) {
-        return ReservationCalendar.at(state.policy().reservations(), time)
-                .startingBy(emptyingEnds)
-                .with(preallocated);
+        return reservations(time).with(preallocated);
+    }
+
+    /** Returns only the advance reservations at a timestamp. */
+    public ReservationCalendar reservations(long time) {
+        return calendars.at(time);
     }
 
     public CompletingJobs completing() {
@@ -219,7 +221,7 @@ public final class UsageTracker {
                 || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList())
                 || !rules.holdIn(next);
         following = next;
-        emptyingEnds = LastEnds.ofMaintenanceReservations(next, now);
+        calendars = new Calendars(next, now);
         if (recount) {
             charges.shares().forEach(changedTenants::add);
             charges = new JobCharges();
