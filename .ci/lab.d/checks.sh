@@ -2,7 +2,7 @@
 # What must work on the node under the shipped unit. Each check runs in a shell of its own, in an empty directory that the node can write, and ends at the
 # first command that fails. $job is a name for its job.
 
-checks=(batch_rdma image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied maintenance)
+checks=(batch_rdma rdma_traffic image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied maintenance)
 
 # Runs a job to its end.
 run_job() { client timeout 600 ssctl job run --name "$job" --follow "$@"; }
@@ -30,6 +30,23 @@ run_prolog() {
 check_batch_rdma() {
   client timeout 600 sbatch --job-name "$job" --wait --output job.out "$parts/jobs/pingpong.sh" || { cat job.out && false; }
   expect_fast_path job.out
+}
+
+# network_use_is COMPARISON: the node's use of its busiest link satisfies this, such as "> 0".
+network_use_is() {
+  client curl --noproxy '*' --silent --fail http://127.0.0.1:7302/metrics/nodes |
+    awk "/^surestate_node_network_ratio/ && \$NF + 0 $1 { print; found = 1 } END { exit !found }"
+}
+
+# Soft-RoCE's messages to its own adapter pass no interface, so only the port's counters show them.
+check_rdma_traffic() {
+  await 120 network_use_is '== 0'
+  client env ITERATIONS=100000000 BYTES=16384 sbatch --job-name "$job" --output job.out "$parts/jobs/pingpong.sh"
+  trap 'client ssctl job cancel "$job"' EXIT
+  await 300 network_use_is '> 0' || { cat job.out && false; }
+  client ssctl job cancel "$job"
+  trap - EXIT
+  await 300 network_use_is '== 0'
 }
 
 check_image_rdma() {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param workers start and supervise tasks, and wait for users' file systems; there is one more for each call that hangs
  * @param housekeeping cleans up finished tasks
  * @param devices polls devices; as slow as the vendor's tool
- * @param commands that callers run within tasks, pulls of images, and lookups of accounts; as many threads as those need, which are bounded in number
+ * @param commands that callers run within tasks, pulls of images, lookups of accounts, and reads of network counters; as many threads as those need, which are bounded in number
  */
 record AgentThreads(
         ScheduledExecutorService agent,

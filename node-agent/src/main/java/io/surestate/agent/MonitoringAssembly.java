@@ -30,6 +30,7 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.node.RdmaConditions;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
@@ -167,7 +168,7 @@ final class MonitoringAssembly {
         String condition = DeviceCondition.RDMA.conditionName();
         if (!set(set(agent.config().discovery()).ignoreConditions()).contains(condition)) {
             devices.setCondition(condition, problems.fault());
-            devices.setCondition(RdmaWatch.RATE_CONDITION, problems.rate());
+            devices.setCondition(RdmaConditions.RATE, problems.rate());
         }
     }
 
@@ -193,7 +194,8 @@ final class MonitoringAssembly {
                 System::nanoTime,
                 () -> nvlinks.with(mps.map(daemon -> daemon.annotate(devices.telemetry(), spec()))
                         .orElseGet(devices::telemetry)),
-                agent.sysfs());
+                agent.sysfs(),
+                agent.threads().commands());
         agent.threads().repeat("telemetry", machine::refresh, TELEMETRY_MILLIS);
         return machine::newest;
     }

@@ -49,7 +49,8 @@ public final class SysfsFiles {
         }
     }
 
-    static Optional<Path> real(Path link) {
+    /** Follows all links, or returns nothing if the target does not exist. */
+    public static Optional<Path> real(Path link) {
         try {
             return Optional.of(link.toRealPath());
         } catch (IOException notThere) {

@@ -27,17 +27,9 @@ public final class SysfsNics {
     public static List<Nic> read(Path sysfs) {
         List<Nic> all = new ArrayList<>();
         Set<Path> interfaces = new HashSet<>();
-        List<Path> devices = SysfsFiles.list(sysfs.resolve("class/net"));
-        boolean hardware = devices.stream().anyMatch(nic -> Files.exists(nic.resolve("device")));
-        for (Path nic : devices) {
-            boolean real = Files.exists(nic.resolve("device"));
-            boolean representor = REPRESENTOR
-                    .matcher(SysfsFiles.text(nic.resolve("phys_port_name")))
-                    .matches();
-            if ((real && !representor) || (!hardware && !name(nic).equals("lo"))) {
-                SysfsFiles.real(nic.resolve("device")).ifPresent(interfaces::add);
-                all.add(nic(sysfs, nic));
-            }
+        for (Path nic : cardsAmong(SysfsFiles.list(sysfs.resolve("class/net")))) {
+            SysfsFiles.real(nic.resolve("device")).ifPresent(interfaces::add);
+            all.add(nic(sysfs, nic));
         }
         for (Path adapter : SysfsFiles.list(sysfs.resolve("class/infiniband"))) {
             boolean shown = SysfsFiles.real(adapter.resolve("device"))
@@ -55,11 +47,30 @@ public final class SysfsNics {
         return List.copyOf(all);
     }
 
+    /** Returns those of a machine's interfaces that count as cards. */
+    public static List<Path> cardsAmong(List<Path> interfaces) {
+        List<Path> hardware = interfaces.stream()
+                .filter(nic -> Files.exists(nic.resolve("device")))
+                .toList();
+        return hardware.isEmpty()
+                ? interfaces.stream().filter(nic -> !name(nic).equals("lo")).toList()
+                : hardware.stream()
+                        .filter(nic -> !REPRESENTOR
+                                .matcher(SysfsFiles.text(nic.resolve("phys_port_name")))
+                                .matches())
+                        .toList();
+    }
+
+    /** Returns the bits per second of an interface, or 0 if it is down or does not tell. */
+    public static long speed(Path nic) {
+        return Math.max(0, Math.min(MEGABITS_MAX, SysfsFiles.number(nic.resolve("speed"), 0))) * BITS_PER_MEGABIT;
+    }
+
     private static Nic nic(Path sysfs, Path nic) {
         List<Path> adapters = SysfsFiles.list(nic.resolve("device/infiniband")).stream()
                 .filter(adapter -> SysfsRdma.carriesRdma(sysfs, adapter))
                 .toList();
-        long speed = Math.max(0, Math.min(MEGABITS_MAX, SysfsFiles.number(nic.resolve("speed"), 0))) * BITS_PER_MEGABIT;
+        long speed = speed(nic);
         return common(nic)
                 .setRdma(!adapters.isEmpty())
                 .addAllFiles(adapters.isEmpty() ? List.of() : files(sysfs, nic))

@@ -26,11 +26,11 @@ public final class SysfsRdma {
     static boolean carriesRdma(Path sysfs, Path adapter) {
         List<Path> ports = SysfsFiles.list(adapter.resolve("ports"));
         return !managesPlanes(sysfs, adapter)
-                && (ports.isEmpty() || !ports.stream().allMatch(SysfsRdma::isRawEthernet));
+                && (ports.isEmpty() || !ports.stream().allMatch(SysfsRdma::isRepresentor));
     }
 
     /** The ports of a card in switchdev mode have no capability, because only its virtual functions speak RoCE. */
-    private static boolean isRawEthernet(Path port) {
+    public static boolean isRepresentor(Path port) {
         return SysfsFiles.text(port.resolve("link_layer")).equals("Ethernet")
                 && SysfsFiles.text(port.resolve("cap_mask")).equals("0x00000000");
     }

@@ -2,7 +2,6 @@ package io.surestate.agent.rdma;
 
 import io.surestate.agent.discovery.SysfsFiles;
 import io.surestate.agent.discovery.SysfsNics;
-import io.surestate.agent.discovery.SysfsRdma;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -46,17 +45,8 @@ public record RdmaPort(
             "hw_counters/" + LINK_DOWNED,
             "hw_counters/retry_exceeded_err");
 
-    /** All ports of a node, in the order of their names. May block, as drivers ask the firmware. */
-    static List<RdmaPort> readAll(Path sysfs) {
-        return SysfsFiles.list(sysfs.resolve("class/infiniband")).stream()
-                .flatMap(adapter -> {
-                    boolean planes = SysfsRdma.managesPlanes(sysfs, adapter);
-                    return SysfsFiles.list(adapter.resolve("ports")).stream().map(port -> read(adapter, port, planes));
-                })
-                .toList();
-    }
-
-    private static RdmaPort read(Path adapter, Path port, boolean plane) {
+    /** Reads a port. It may block, as drivers ask the firmware. */
+    static RdmaPort read(Path adapter, Path port, boolean plane) {
         Map<String, Long> errors = new TreeMap<>();
         for (String counter : COUNTERS) {
             long count = SysfsFiles.number(port.resolve(counter), -1);

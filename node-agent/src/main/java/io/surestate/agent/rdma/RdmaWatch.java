@@ -23,9 +23,6 @@ import org.slf4j.LoggerFactory;
  * else those that have been active. {@link #refresh} may block and belongs to one thread; any thread may call {@link #ports}.
  */
 public final class RdmaWatch {
-    /** The condition for a rate that may be intended. It does not affect placement. */
-    public static final String RATE_CONDITION = "rdma-rate";
-
     private static final Logger LOG = LoggerFactory.getLogger(RdmaWatch.class);
     private static final String OR_DECLARE = ", or list only the needed ports in discovery.rdmaPorts";
     private static final double BITS_PER_GIGABIT = 1e9;
@@ -34,11 +31,11 @@ public final class RdmaWatch {
      * The reasons of the two conditions; empty = healthy.
      *
      * @param fault keeps GPU tasks away
-     * @param rate of {@link #RATE_CONDITION}
+     * @param rate of the condition {@code rdma-rate}
      */
     public record Problems(String fault, String rate) {}
 
-    private final Path sysfs;
+    private final PortReader reader;
     private final Path file;
     private final Set<String> declared;
     private final LongSupplier nanos;
@@ -53,7 +50,7 @@ public final class RdmaWatch {
      * @param declared such as {@code mlx5_0:1}; empty = none are
      */
     public RdmaWatch(Path sysfs, Path file, Collection<String> declared, LongSupplier nanos) {
-        this.sysfs = sysfs;
+        this.reader = new PortReader(sysfs);
         this.file = file;
         this.declared = new TreeSet<>(declared);
         this.nanos = nanos;
@@ -67,7 +64,7 @@ public final class RdmaWatch {
 
     /** Polls the ports. */
     public Problems refresh() {
-        ports = RdmaPort.readAll(sysfs);
+        ports = reader.poll(name -> (declared.isEmpty() ? cabled : declared).contains(name));
         Map<String, RdmaPort> present = new TreeMap<>();
         ports.forEach(port -> present.put(port.name(), port));
         Set<String> watched = follow(present);

@@ -171,4 +171,29 @@ class RdmaWatchTest {
         set(1, "link_layer", "Ethernet");
         assertThat(poll(1)).isEqualTo(NONE);
     }
+
+    @Test
+    void representorsTakeTurnsAndTheUplinkAmongThemIsReadAtEachPoll() throws IOException {
+        Path ports = adapter(3).resolve("ports");
+        for (int number = 1; number <= 72; number++) {
+            Path port = Files.createDirectories(ports.resolve(Integer.toString(number)));
+            Files.writeString(port.resolve("link_layer"), "Ethernet");
+            Files.writeString(port.resolve("cap_mask"), "0x00000000");
+            Files.writeString(port.resolve("state"), number == 72 ? ACTIVE : DOWN);
+        }
+        assertThat(poll(3)).isEqualTo(NONE);
+        for (int number = 1; number <= 72; number++) {
+            Files.writeString(ports.resolve(number + "/state"), "2: INIT");
+        }
+
+        assertThat(poll(2).fault()).contains("mlx5_3:72 has the state INIT");
+        assertThat(watch.ports())
+                .hasSize(75)
+                .filteredOn(port -> port.state().equals("INIT"))
+                .hasSize(9);
+        poll(16);
+        assertThat(watch.ports())
+                .filteredOn(port -> port.state().equals("INIT"))
+                .hasSize(72);
+    }
 }
