@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 
 /**
  * Describes the nodes of a supernode product for simulations. Domains, accelerators and their links are as an agent
- * discovers them. Cores and memory are those of a typical node, and NICs and disks are left out.
+ * discovers them. Cores, memory and NICs are those of a typical node, and disks are left out.
  */
 public enum SupernodeModel {
-    /** An NVIDIA GB200 NVL72 rack has 18 compute trays with 4 GPUs each. */
+    /** An NVIDIA GB200 NVL72 rack has 18 compute trays with 4 GPUs each, and a ConnectX-7 for each GPU. */
     NVL72(Supernodes.NVLINK, 18, DeviceKind.DEVICE_KIND_GPU, 4, 1) {
         @Override
         void describe(NodeSpec.Builder spec, int number) {
@@ -20,6 +20,7 @@ public enum SupernodeModel {
             // The name consists of the cluster UUID and the clique.
             spec.addDomainsBuilder().setLevel(level()).setName(new UUID(0, 1L + number / nodes()) + ".32766");
             spec.setImexChannels(2_048);
+            addAdapters(spec, "mlx5_", 4, 2);
             for (int gpu = 0; gpu < devices(); gpu++) {
                 spec.addDevicesBuilder()
                         .setVendor("NVIDIA")
@@ -39,11 +40,12 @@ public enum SupernodeModel {
         }
     },
 
-    /** A Huawei CloudMatrix384 has 48 nodes with 8 Ascend 910C each. The driver shows both chips of each as devices. */
+    /** A Huawei CloudMatrix384 has 48 nodes with 8 Ascend 910C each, of which each has its own RoCE link. The driver shows both chips of each as devices. */
     CLOUDMATRIX384(Supernodes.SUPERNODE, 48, DeviceKind.DEVICE_KIND_NPU, 8, 2) {
         @Override
         void describe(NodeSpec.Builder spec, int number) {
             addSockets(spec.setCpuModel("Kunpeng-920"), 4, 80, 512L << 30);
+            addAdapters(spec, "roce", 8, 4);
             String pod = Integer.toString(number / nodes());
             spec.addDomainsBuilder().setLevel(level()).setName("superpod-" + pod);
             for (int chip = 0; chip < devices(); chip++) {
@@ -111,6 +113,17 @@ public enum SupernodeModel {
 
     /** Adds the hardware of the node with this number, which counts through all supernodes. */
     abstract void describe(NodeSpec.Builder spec, int number);
+
+    /** Adds RDMA adapters of 400 Gbit/s, which are divided evenly among the sockets. */
+    static void addAdapters(NodeSpec.Builder spec, String prefix, int adapters, int sockets) {
+        for (int adapter = 0; adapter < adapters; adapter++) {
+            spec.addNicsBuilder()
+                    .setName(prefix + adapter)
+                    .setBitsPerSecond(400_000_000_000L)
+                    .setRdma(true)
+                    .setNumaNode(adapter * sockets / adapters);
+        }
+    }
 
     /** Adds sockets that each are one NUMA node with so many cores and so much memory. */
     static void addSockets(NodeSpec.Builder spec, int sockets, int cores, long memoryBytes) {

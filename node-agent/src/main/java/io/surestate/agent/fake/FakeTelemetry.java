@@ -15,9 +15,11 @@ public final class FakeTelemetry {
 
     private FakeTelemetry() {}
 
-    /** Returns the node with the network adapter whose use these readings give. */
+    /** Returns the node with a network adapter whose use these readings give, unless it has its own. */
     public static NodeSpec.Builder withAdapter(NodeSpec spec) {
-        return spec.toBuilder().addNics(Nic.newBuilder().setName("fake0").setBitsPerSecond(ADAPTER_BITS_PER_SECOND));
+        return spec.getNicsCount() > 0
+                ? spec.toBuilder()
+                : spec.toBuilder().addNics(Nic.newBuilder().setName("fake0").setBitsPerSecond(ADAPTER_BITS_PER_SECOND));
     }
 
     /** Returns the newest of a node, which is the same for a second. */

@@ -6,6 +6,7 @@ import io.surestate.agent.device.InactiveLinks;
 import io.surestate.agent.handover.GpuMemoryStage;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.Supernodes;
+import io.surestate.api.node.RdmaConditions;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.NodeConditionList;
@@ -31,6 +32,7 @@ public final class SimulatedTray {
     private final long clique;
     private TrayFabric fabric;
     private List<SimulatedGpu> gpus;
+    private boolean slowPort;
     private String file = "";
     private NodeSnapshot snapshot;
 
@@ -63,6 +65,7 @@ public final class SimulatedTray {
         Map<String, String> conditions = new TreeMap<>();
         try {
             gpus = parse(text);
+            slowPort = TrayFile.hasSlowPort(text);
         } catch (IllegalArgumentException bad) {
             conditions.put("discovery/simulated", "its file in the directory fabric, " + bad.getMessage());
         }
@@ -72,6 +75,7 @@ public final class SimulatedTray {
                 fabric.state() == FabricState.BOOTING ? DeviceCondition.NVIDIA_DRIVER : DeviceCondition.NVLINK_FABRIC;
         conditions.put(closed.conditionName(), fabric.problem());
         conditions.putAll(DeviceWarnings.of("nvidia-smi", readings));
+        conditions.put(RdmaConditions.RATE, slowPort ? "port mlx5_0:1 runs at 200 Gb/s and its peers at 400 Gb/s" : "");
         snapshot = compose(readings, conditions);
     }
 

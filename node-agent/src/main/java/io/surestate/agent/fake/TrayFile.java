@@ -12,9 +12,11 @@ import java.util.regex.Pattern;
 final class TrayFile {
     private static final Pattern LINE =
             Pattern.compile("(?:gpu\\s*(\\d{1,4})\\s*:?\\s*)?([a-z-]+)(?:\\s+(\\d{1,10}))?");
+    private static final String SLOW_PORT = "slow-port";
     private static final long CLIQUE_MAX = 0xFFFF_FFFFL;
-    private static final String EXPECTED = "booting, or after an optional gpu N one of registering, healthy, degraded,"
-            + " no-partition, failed, clique ID, links 0-" + SimulatedGpu.LINKS + ", memory-left and fault";
+    private static final String EXPECTED =
+            "booting, slow-port, or after an optional gpu N one of registering, healthy, degraded,"
+                    + " no-partition, failed, clique ID, links 0-" + SimulatedGpu.LINKS + ", memory-left and fault";
 
     private TrayFile() {}
 
@@ -31,7 +33,11 @@ final class TrayFile {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).toLowerCase(Locale.ROOT);
             booting |= line.equals("booting");
-            if (!line.isEmpty() && !line.startsWith("#") && !line.equals("booting") && !apply(line, gpus)) {
+            if (!line.isEmpty()
+                    && !line.startsWith("#")
+                    && !line.equals("booting")
+                    && !line.equals(SLOW_PORT)
+                    && !apply(line, gpus)) {
                 throw new IllegalArgumentException(Names.message(
                         "line " + (i + 1),
                         lines.get(i).replaceAll("[^ -~]", "?").replaceFirst("(?<=^.{40}).+", "..."),
@@ -39,6 +45,11 @@ final class TrayFile {
             }
         }
         return booting ? List.of() : gpus;
+    }
+
+    /** Returns whether the text slows one of the tray's RDMA ports down. */
+    static boolean hasSlowPort(String text) {
+        return text.replace("\uFEFF", "").lines().anyMatch(line -> line.strip().equalsIgnoreCase(SLOW_PORT));
     }
 
     private static boolean apply(String line, List<SimulatedGpu> gpus) {
