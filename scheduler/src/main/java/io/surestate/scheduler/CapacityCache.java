@@ -71,7 +71,8 @@ final class CapacityCache {
     /** Holds the cluster-wide resources that the plan has not used. */
     private ClusterConsumables consumables = ClusterConsumables.NONE;
 
-    private Rules rules = Rules.STANDARD;
+    private Rules shownRules = Rules.STANDARD;
+    private Rules rulesForEqualNodes = Rules.STANDARD.ignoringBandwidth();
 
     private Optional<Policy> policy = Optional.empty();
     private Optional<GangSearch> search = Optional.empty();
@@ -107,7 +108,10 @@ final class CapacityCache {
         last = offers;
         capacity.addAll(added);
         consumables = view.consumables();
-        rules = view.rules();
+        if (!view.rules().equals(shownRules)) {
+            shownRules = view.rules();
+            rulesForEqualNodes = shownRules.ignoringBandwidth();
+        }
         capacity.domains().show(view.domains());
         scopes.clear();
         sleeping.beginView();
@@ -328,9 +332,14 @@ final class CapacityCache {
         return consumables;
     }
 
+    /** Returns the view's rules, as far as they make a difference on its nodes. */
+    Rules rules() {
+        return capacity.bandwidthsDiffer() ? shownRules : rulesForEqualNodes;
+    }
+
     /** Returns the rule weights for the job. */
     Weights weights(JobSpec spec) {
-        return rules.of(JobTypes.effective(spec));
+        return rules().of(JobTypes.effective(spec));
     }
 
     private ClusterConsumables consumables(NodeScope scope) {

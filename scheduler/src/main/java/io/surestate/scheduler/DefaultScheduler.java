@@ -80,7 +80,7 @@ public final class DefaultScheduler implements Scheduler {
     public void show(PlacementView view) {
         rows.keepLast();
         rows.show(view);
-        recent.follow(view);
+        recent.follow(view, rows.rules());
         lastTasks = List.of();
         consumablesBeforeLast = rows.consumables();
     }

@@ -18,13 +18,13 @@ final class RecentRequests {
     private Rules rules = Rules.STANDARD;
     private Set<String> clusterWide = Set.of();
 
-    /** Forgets the requests if the view has other rules or other cluster-wide resources. */
-    void follow(PlacementView view) {
+    /** Forgets the requests if other rules are in effect, or the view has other cluster-wide resources. */
+    void follow(PlacementView view, Rules inEffect) {
         Set<String> names = view.consumables().uses().keySet();
-        if (!view.rules().equals(rules) || !names.equals(clusterWide)) {
+        if (!inEffect.equals(rules) || !names.equals(clusterWide)) {
             bySpec.clear();
         }
-        rules = view.rules();
+        rules = inEffect;
         clusterWide = names;
     }
 

@@ -2,6 +2,7 @@ package io.surestate.cli.nodetest;
 
 import io.surestate.api.Names;
 import io.surestate.api.Supernodes;
+import io.surestate.api.node.RdmaConditions;
 import io.surestate.api.v1.NodeCondition;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,6 @@ final class LinkChecks {
 
     private static boolean slowsJobs(NodeCondition condition) {
         String name = condition.getName();
-        return name.equals("nvlink") || name.equals("rdma-rate") || name.startsWith("degraded/");
+        return name.equals("nvlink") || name.equals(RdmaConditions.RATE) || name.startsWith("degraded/");
     }
 }

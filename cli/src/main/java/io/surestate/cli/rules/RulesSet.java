@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         description = "Set the weights of placement rules for a job type.",
         footer = {
             "",
-            "near, apart and numa are on (1) or off (0). The weights of load, network, temperature, power and uplink are summed for each",
-            "node under such pressure, and nodes with a lower sum are preferred. Omitted rules are unchanged.",
+            "near, apart, numa and bandwidth are on (1) or off (0). The weights of load, network, temperature, power and uplink are summed",
+            "for each node under such pressure, and nodes with a lower sum are preferred. Omitted rules are unchanged.",
             "",
             "Examples:",
             "  ssctl rules set AI_TRAINING uplink=2 network=2",

@@ -28,6 +28,7 @@ public final class ClusterCapacity {
     private final int[] changeLog = new int[CHANGES_KEPT];
     private final DomainAccount domains = new DomainAccount();
     private final Map<String, Integer> indices = new LinkedHashMap<>();
+    private final BandwidthRanks bandwidths = new BandwidthRanks();
     private long[] lastChanges;
 
     /** Repeats what each row has free of its devices. On a full cluster that rules out most nodes, without a look at their rows. */
@@ -39,6 +40,7 @@ public final class ClusterCapacity {
     /** Takes the rows in any order. Their names must be distinct. */
     public ClusterCapacity(Collection<NodeRow> rows) {
         nodes.addAll(rows);
+        rows.forEach(row -> bandwidths.count(row, 1));
         sort();
         lastChanges = new long[nodes.size()];
         devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
@@ -65,6 +67,26 @@ public final class ClusterCapacity {
     /** Returns whether the node's devices have less free in all than one task needs. */
     public boolean lacksDevices(int node, Shape shape) {
         return devicesFreeMilli[node] < shape.deviceMilli();
+    }
+
+    /** Returns the node's rank for a task of that shape, of which lower ones win over any policy score. Penalty counts first, then bandwidth. */
+    public int rank(int node, Shape shape) {
+        return nodes.get(node).penalty(shape) * (NodeBandwidth.LEVEL_MAX + 1) + bandwidthRank(node, shape);
+    }
+
+    /** Returns how well the node's bandwidth suits a task of that shape, from 0 for the best to 255. */
+    public int bandwidthRank(int node, Shape shape) {
+        return bandwidths.of(nodes.get(node), shape);
+    }
+
+    /** Returns whether some nodes have more network bandwidth than others. */
+    public boolean bandwidthsDiffer() {
+        return bandwidths.differ();
+    }
+
+    /** Counts the changes after which a node that is unchanged may have another {@link #rank}. */
+    public long rerankCount() {
+        return bandwidths.version();
     }
 
     public DomainAccount domains() {
@@ -118,6 +140,7 @@ public final class ClusterCapacity {
             throw new IllegalArgumentException(Names.message("node", row.name(), "a name that is not in use"));
         }
         nodes.add(-at - 1, row);
+        bandwidths.count(row, 1);
         reindexed();
     }
 
@@ -125,6 +148,7 @@ public final class ClusterCapacity {
     public void addAll(Collection<NodeRow> rows) {
         if (!rows.isEmpty()) {
             nodes.addAll(rows);
+            rows.forEach(row -> bandwidths.count(row, 1));
             sort();
             reindexed();
         }
@@ -133,14 +157,14 @@ public final class ClusterCapacity {
     /** Replaces the row of the same name; indices are unchanged. Returns its index. */
     public int replace(NodeRow row) {
         int at = existing(row.name());
-        nodes.set(at, row);
+        bandwidths.replace(nodes.set(at, row), row);
         touch(at);
         return at;
     }
 
     /** Removes a node; the indices of those with greater names move. */
     public void remove(String name) {
-        nodes.remove(existing(name));
+        bandwidths.count(nodes.remove(existing(name)), -1);
         reindexed();
     }
 

@@ -26,6 +26,7 @@ public final class NodeRow {
     private final List<DeviceCondition> deviceConditions;
     private final int penalty;
     private final Set<Rule> pressure;
+    private final NodeBandwidth bandwidth;
     private final Cores cores;
     private final long memoryCapacityBytes;
     private final Devices devices;
@@ -44,6 +45,7 @@ public final class NodeRow {
         deviceConditions = from.deviceConditions;
         penalty = from.penalty;
         pressure = from.pressure;
+        bandwidth = NodeBandwidth.of(from.named, from.degradedPort);
         memoryCapacityBytes = from.memoryCapacityBytes;
         memoryFreeBytes = from.memoryFreeBytes;
         CoreLayout layout = from.layout();
@@ -138,6 +140,10 @@ public final class NodeRow {
     /** Returns whether the node has any resources, free or not. */
     public boolean hasAnything() {
         return cpuCapacityMilli() > 0 || memoryCapacityBytes > 0 || deviceCount() > 0;
+    }
+
+    NodeBandwidth bandwidth() {
+        return bandwidth;
     }
 
     Cores cores() {

@@ -39,6 +39,7 @@ public final class NodeRowBuilder {
     long epoch;
     int penalty;
     boolean attested;
+    boolean degradedPort;
     List<DeviceCondition> deviceConditions = List.of();
     Set<Rule> pressure = Set.of();
     long flatCapacityMilli;
@@ -65,6 +66,12 @@ public final class NodeRowBuilder {
 
     public NodeRowBuilder deviceConditions(List<DeviceCondition> value) {
         deviceConditions = value;
+        return this;
+    }
+
+    /** Sets whether one of the node's RDMA ports is down or slow. */
+    public NodeRowBuilder degradedPort(boolean value) {
+        degradedPort = value;
         return this;
     }
 

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Resources;
+import io.surestate.scheduler.rule.BandwidthOrder;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.rule.Weights;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.function.Predicate;
  */
 public final class Shape {
     private static final Weights STANDARD =
-            Rules.STANDARD.of(JobType.JOB_TYPE_BATCH).ofPressure();
+            Rules.STANDARD.of(JobType.JOB_TYPE_BATCH).with(BandwidthOrder.ANY).ofPressure();
 
     private final long cpuMilli;
     private final long memoryBytes;

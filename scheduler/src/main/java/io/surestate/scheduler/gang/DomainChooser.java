@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
  *   <li>These lie in few domains of the outer levels.
  *   <li>Their nodes have the lowest penalties. Each view says what a penalty means: pressure for a start, load for a
  *       reservation, and price for a boot.
+ *   <li>The least suitable of their nodes has the most suitable network bandwidth.
  *   <li>The fit is the tightest, so that the domains with most room stay whole.
  * </ol>
  *
@@ -69,7 +70,7 @@ final class DomainChooser {
     List<DomainRoom> rooms(NodeFiller group, String level, NodeSet scope, int slice) {
         List<DomainRoom> rooms = new ArrayList<>();
         for (FabricDomain domain : fabric.domains(level, group.candidates(scope))) {
-            SortedMap<Long, Long> byCost = new TreeMap<>();
+            SortedMap<TaskCost, Long> byCost = new TreeMap<>();
             long tasks = 0;
             long free = 0;
             int perNode = 1;
@@ -79,7 +80,12 @@ final class DomainChooser {
                 int fit = TaskCapacity.on(row, group.shape());
                 int allowed = Math.min(fit, group.allowedOn(node));
                 byCost.merge(
-                        DomainRoom.cost(row.penalty(group.shape()), idle.contains(node)), (long) allowed, Long::sum);
+                        new TaskCost(
+                                row.penalty(group.shape()),
+                                capacity.bandwidthRank(node, group.shape()),
+                                idle.contains(node) ? 1 : 0),
+                        (long) allowed,
+                        Long::sum);
                 free += fit;
                 tasks += allowed;
                 perNode = Math.max(perNode, allowed);
@@ -162,7 +168,7 @@ final class DomainChooser {
     private boolean isAlike(Shape shape, int node, int other) {
         NodeRow one = capacity.node(node);
         NodeRow two = capacity.node(other);
-        return one.penalty(shape) <= two.penalty(shape)
+        return capacity.rank(node, shape) <= capacity.rank(other, shape)
                 && one.cpuCapacityMilli() == two.cpuCapacityMilli()
                 && one.deviceCount() == two.deviceCount()
                 && one.deviceClasses().equals(two.deviceClasses());
@@ -226,7 +232,7 @@ final class DomainChooser {
             return tight;
         }
         List<DomainShare> even = DomainShare.evenly(tightest(wide, search), search.tasks());
-        return DomainShare.cost(even) <= DomainShare.cost(tight)
+        return DomainShare.cost(even).compareTo(DomainShare.cost(tight)) <= 0
                         && countEmpty(even) <= countEmpty(tight)
                         && largestLeft(rooms, even) >= largestLeft(rooms, tight)
                 ? even
@@ -256,12 +262,12 @@ final class DomainChooser {
         List<DomainRoom> bySize = rooms.stream()
                 .sorted(Comparator.comparingLong(room -> -room.tasks()))
                 .toList();
-        double[] costs = bySize.stream()
-                .mapToDouble(room -> room.meanCost(search.tasks() / search.domains()))
-                .toArray();
-        List<Integer> mostValuableFirst = IntStream.range(0, costs.length)
+        List<TaskCost> costs = bySize.stream()
+                .map(room -> room.meanCost(search.tasks() / search.domains()))
+                .toList();
+        List<Integer> mostValuableFirst = IntStream.range(0, costs.size())
                 .boxed()
-                .sorted(Comparator.comparingDouble((Integer at) -> costs[at])
+                .sorted(Comparator.comparing((Integer at) -> costs.get(at))
                         .thenComparingLong(at -> bySize.get(at).free())
                         .thenComparingInt(at -> at)
                         .reversed())
@@ -296,7 +302,9 @@ final class DomainChooser {
         }
         LongSummaryStatistics free =
                 shares.stream().mapToLong(share -> share.room().free()).summaryStatistics();
-        rank.addAll(List.of(DomainShare.cost(shares), free.getMax(), free.getSum()));
+        TaskCost cost = DomainShare.cost(shares);
+        rank.addAll(List.of(
+                (long) cost.penalty(), (long) cost.bandwidth(), (long) cost.idle(), free.getMax(), free.getSum()));
         return new Choice(shares, rank);
     }
 

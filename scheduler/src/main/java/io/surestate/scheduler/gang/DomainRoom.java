@@ -13,38 +13,38 @@ import java.util.SortedMap;
  * @param tasks an upper bound on the tasks that fit, in whole slices
  * @param free how many tasks would fit without slices and without a limit per node, which measures how tight the fit is
  * @param step the tasks of a slice, or else those that fill a node
- * @param tasksByCost how many tasks fit at each {@link #cost(int, boolean) cost}
+ * @param tasksByCost how many tasks fit at each cost of a single one
  */
-record DomainRoom(NodeSet nodes, long tasks, long free, int step, SortedMap<Long, Long> tasksByCost) {
-    /** One point of penalty outweighs the idle nodes of the largest gang. */
-    private static final long PENALTY_WEIGHT = 1 << 20;
-
-    /** Returns the cost of one task on a node. The node's penalty counts first, and then whether the task opens an idle node. */
-    static long cost(int penalty, boolean idle) {
-        return penalty * PENALTY_WEIGHT + (idle ? 1 : 0);
-    }
+record DomainRoom(NodeSet nodes, long tasks, long free, int step, SortedMap<TaskCost, Long> tasksByCost) {
 
     /** Returns the cost of this many tasks on the cheapest nodes. */
-    long cost(long count) {
-        long sum = 0;
+    TaskCost cost(long count) {
+        TaskCost sum = TaskCost.NONE;
         long rest = count;
-        for (Map.Entry<Long, Long> nodesAlike : tasksByCost.entrySet()) {
+        for (Map.Entry<TaskCost, Long> nodesAlike : tasksByCost.entrySet()) {
             long taken = Math.min(rest, nodesAlike.getValue());
-            sum += taken * nodesAlike.getKey();
+            sum = taken == 0 ? sum : sum.plus(nodesAlike.getKey().times(taken));
             rest -= taken;
         }
         return sum;
     }
 
     /** Returns the mean cost of this many tasks, or of all that fit if those are fewer. */
-    double meanCost(long count) {
+    TaskCost meanCost(long count) {
         long taken = Math.min(count, tasks);
-        return (double) cost(taken) / taken;
+        return cost(taken).sharedBy(taken);
     }
 
-    /** Returns the penalty of the node that the next task gets after this many. */
-    long penaltyAfter(long count) {
-        return Math.floorDiv(cost(count + 1) - cost(count), PENALTY_WEIGHT);
+    /** Returns the cost of the task that follows this many. */
+    TaskCost costAfter(long count) {
+        long rest = count;
+        for (Map.Entry<TaskCost, Long> nodesAlike : tasksByCost.entrySet()) {
+            rest -= nodesAlike.getValue();
+            if (rest < 0) {
+                return nodesAlike.getKey();
+            }
+        }
+        return TaskCost.NONE;
     }
 
     /** Returns one of its nodes, which identifies the domain and those above it. */

@@ -9,16 +9,16 @@ import java.util.PriorityQueue;
 /** The number of a group's tasks that one domain gets. Immutable. */
 record DomainShare(DomainRoom room, int tasks) {
 
-    /** Divides tasks evenly among domains that hold them, as far as that cuts through no node or slice and adds no penalty. */
+    /** Divides tasks evenly among domains that hold them, as far as that cuts through no node or slice and takes no worse node. */
     static List<DomainShare> evenly(List<DomainRoom> rooms, int tasks) {
         if (rooms.size() == 1) {
             return List.of(new DomainShare(rooms.get(0), tasks));
         }
-        PriorityQueue<DomainShare> open = new PriorityQueue<>(
-                Comparator.comparingLong((DomainShare share) -> share.room.penaltyAfter(share.tasks))
-                        .thenComparingInt(DomainShare::tasks)
-                        .thenComparingLong(share -> share.room.free())
-                        .thenComparingInt(share -> share.room.node()));
+        PriorityQueue<DomainShare> open = new PriorityQueue<>(Comparator.comparing(
+                        (DomainShare share) -> share.room.costAfter(share.tasks).ignoringIdle())
+                .thenComparingInt(DomainShare::tasks)
+                .thenComparingLong(share -> share.room.free())
+                .thenComparingInt(share -> share.room.node()));
         rooms.forEach(room -> open.add(new DomainShare(room, 0)));
         List<DomainShare> shares = new ArrayList<>();
         for (int rest = tasks; rest > 0; ) {
@@ -33,8 +33,8 @@ record DomainShare(DomainRoom room, int tasks) {
         return shares;
     }
 
-    static long cost(List<DomainShare> shares) {
-        return shares.stream().mapToLong(share -> share.room.cost(share.tasks)).sum();
+    static TaskCost cost(List<DomainShare> shares) {
+        return shares.stream().map(share -> share.room.cost(share.tasks)).reduce(TaskCost.NONE, TaskCost::plus);
     }
 
     /** Returns one node of each domain. */

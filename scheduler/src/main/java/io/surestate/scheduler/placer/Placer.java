@@ -59,13 +59,13 @@ public final class Placer {
 
     /** Returns those of the nodes on which the shape fits now, the best one first. */
     public int[] bestFirst(Shape shape, NodeSet within) {
-        record Scored(int node, int penalty, double score) {}
+        record Scored(int node, int rank, double score) {}
         IntToDoubleFunction score =
                 policy.cacheable() ? rankings.of(shape)::score : node -> scorer.score(shape, capacity.node(node));
         return candidates(shape, within).stream()
-                .mapToObj(node -> new Scored(node, capacity.node(node).penalty(shape), score.applyAsDouble(node)))
+                .mapToObj(node -> new Scored(node, capacity.rank(node, shape), score.applyAsDouble(node)))
                 .filter(one -> one.score() != Scorer.UNFIT)
-                .sorted(Comparator.comparingInt(Scored::penalty).thenComparingDouble(one -> -one.score()))
+                .sorted(Comparator.comparingInt(Scored::rank).thenComparingDouble(one -> -one.score()))
                 .mapToInt(Scored::node)
                 .toArray();
     }
@@ -90,16 +90,16 @@ public final class Placer {
      */
     private Optional<ScoredPlacement> scan(Shape shape, NodeSet within) {
         double highest = Scorer.UNFIT;
-        int penalty = Integer.MAX_VALUE;
+        int rank = Integer.MAX_VALUE;
         Optional<ScoredPlacement> best = Optional.empty();
         for (int i = 0; i < within.size(); i++) {
             NodeRow row = capacity.node(within.get(i));
             double score = scorer.score(shape, row);
-            int its = row.penalty(shape);
-            boolean calmer = its < penalty && score != Scorer.UNFIT;
-            if (calmer || (its == penalty && score > highest)) {
+            int its = capacity.rank(within.get(i), shape);
+            boolean better = its < rank && score != Scorer.UNFIT;
+            if (better || (its == rank && score > highest)) {
                 highest = score;
-                penalty = its;
+                rank = its;
                 int node = within.get(i);
                 best = ResourceSelector.fit(row, shape, scorer.choice())
                         .map(fit -> new ScoredPlacement(node, fit, score));

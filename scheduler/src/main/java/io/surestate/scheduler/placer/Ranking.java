@@ -15,6 +15,7 @@ final class Ranking {
     private final Scorer scorer;
     private final Shape shape;
     private final long builtAtReindex;
+    private final long builtAtRerank;
     private final long builtAtTraining;
     private final Tournament tournament;
     private long scoredAtChange;
@@ -25,6 +26,7 @@ final class Ranking {
         this.scorer = scorer;
         this.shape = shape;
         this.builtAtReindex = capacity.reindexCount();
+        this.builtAtRerank = capacity.rerankCount();
         this.builtAtTraining = trainingCount;
         this.scoredAtChange = capacity.changeCount();
         double[] scores = new double[capacity.size()];
@@ -38,12 +40,14 @@ final class Ranking {
                 scores[node] = Scorer.UNFIT;
             }
         }
-        this.tournament = new Tournament(scores, node -> capacity.node(node).penalty(shape));
+        this.tournament = new Tournament(scores, node -> capacity.rank(node, shape));
     }
 
-    /** Returns whether the node indices and the policy's training are still those for which the ranking was made. */
+    /** Returns whether the node indices, their ranks and the policy's training are still those for which the ranking was made. */
     boolean isCurrent(long trainingCount) {
-        return builtAtReindex == capacity.reindexCount() && builtAtTraining == trainingCount;
+        return builtAtReindex == capacity.reindexCount()
+                && builtAtRerank == capacity.rerankCount()
+                && builtAtTraining == trainingCount;
     }
 
     /** Returns the best node, or -1. */

@@ -3,23 +3,23 @@ package io.surestate.scheduler.placer;
 import java.util.function.IntUnaryOperator;
 
 /**
- * A tournament tree over node scores. The winner has the lowest penalty, then the highest score, then the lowest index.
+ * A tournament tree over node scores. The winner has the lowest rank, then the highest score, then the lowest index.
  * An update costs O(log n). Not thread-safe.
  */
 final class Tournament {
     private final double[] scores;
-    private final IntUnaryOperator penalty;
+    private final IntUnaryOperator rank;
     private final int[] winners;
     private final int leaves;
 
     /**
      * Takes the scores without copying the array, which from then on changes only through {@link #set}.
      *
-     * @param penalty gives the penalty of an index; call {@link #set} when it changes
+     * @param rank gives the rank of an index; call {@link #set} when it changes
      */
-    Tournament(double[] scores, IntUnaryOperator penalty) {
+    Tournament(double[] scores, IntUnaryOperator rank) {
         this.scores = scores;
-        this.penalty = penalty;
+        this.rank = rank;
         this.leaves = Math.max(1, Integer.highestOneBit(Math.max(1, scores.length * 2 - 1)));
         this.winners = new int[leaves];
         for (int inner = leaves - 1; inner >= 1; inner--) {
@@ -38,7 +38,7 @@ final class Tournament {
         if (scores[one] == Scorer.UNFIT || scores[other] == Scorer.UNFIT) {
             return scores[one] > scores[other];
         }
-        int less = penalty.applyAsInt(other) - penalty.applyAsInt(one);
+        int less = rank.applyAsInt(other) - rank.applyAsInt(one);
         return less != 0 ? less > 0 : scores[one] > scores[other];
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A weighted placement preference. Affinity between tasks ranks first, then node pressure, then the policy's score.
+ * A weighted placement preference. Affinity between tasks ranks first, then node pressure, then bandwidth, then the policy's score.
  * Each rule has a weight per job type; 0 disables it.
  */
 public enum Rule {
@@ -27,7 +27,8 @@ public enum Rule {
     NETWORK("avoid nodes with a saturated NIC", JobType.values()),
     TEMPERATURE("avoid hot nodes", JobType.values()),
     POWER("avoid nodes whose devices are at their power limit", JobType.values()),
-    UPLINK("avoid domains with a saturated uplink");
+    UPLINK("avoid domains with a saturated uplink"),
+    BANDWIDTH("prefer the nodes with the most network bandwidth; BATCH takes those last", JobType.JOB_TYPE_AI_TRAINING);
 
     /** These are the rules of node pressure, whose weights add up to a node's penalty. */
     private static final Set<Rule> PRESSURE = EnumSet.of(LOAD, NETWORK, TEMPERATURE, POWER, UPLINK);

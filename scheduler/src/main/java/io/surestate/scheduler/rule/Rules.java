@@ -28,7 +28,19 @@ public record Rules(Map<JobType, Weights> byType) {
             byType.put(type, Weights.of(type, List.of()));
         }
         said.forEach(rules -> byType.put(rules.getType(), Weights.of(rules.getType(), rules.getWeightsList())));
+        if (byType.values().stream().anyMatch(weights -> weights.counts(Rule.BANDWIDTH))) {
+            byType.computeIfPresent(
+                    JobType.JOB_TYPE_BATCH,
+                    (type, batch) -> batch.counts(Rule.BANDWIDTH) ? batch : batch.with(BandwidthOrder.MOST_LAST));
+        }
         return new Rules(byType);
+    }
+
+    /** Returns the rules for a cluster whose nodes have equal bandwidth. Equal requests of different types then stay equal shapes. */
+    public Rules ignoringBandwidth() {
+        EnumMap<JobType, Weights> ignoring = new EnumMap<>(byType);
+        ignoring.replaceAll((type, weights) -> weights.with(BandwidthOrder.ANY));
+        return new Rules(ignoring);
     }
 
     public Weights of(JobType type) {

@@ -14,7 +14,7 @@ import java.util.Set;
  * @param byRule the enabled rules
  * @param nearWithDevices whether gangs with devices are close together, which holds unless an operator turns {@code near} off
  */
-public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices) {
+public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices, BandwidthOrder bandwidth) {
     public Weights {
         EnumMap<Rule, Integer> counting = new EnumMap<>(Rule.class);
         byRule.forEach((rule, weight) -> {
@@ -34,7 +34,12 @@ public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices) {
         said.forEach(one -> Rule.named(one.getRule()).ifPresent(rule -> weights.put(rule, one.getWeight())));
         return new Weights(
                 weights,
-                said.stream().noneMatch(one -> one.getRule().equals(Rule.NEAR.word()) && one.getWeight() == 0));
+                said.stream().noneMatch(one -> one.getRule().equals(Rule.NEAR.word()) && one.getWeight() == 0),
+                weights.getOrDefault(Rule.BANDWIDTH, 0) > 0 ? BandwidthOrder.MOST_FIRST : BandwidthOrder.ANY);
+    }
+
+    public Weights with(BandwidthOrder order) {
+        return new Weights(byRule, nearWithDevices, order);
     }
 
     public int of(Rule rule) {
@@ -45,7 +50,7 @@ public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices) {
         return of(rule) > 0;
     }
 
-    /** Returns only the weights of the node pressure rules. */
+    /** Returns only what ranks single nodes: the weights of pressure, and the order of bandwidth. */
     public Weights ofPressure() {
         EnumMap<Rule, Integer> pressure = new EnumMap<>(Rule.class);
         byRule.forEach((rule, weight) -> {
@@ -53,7 +58,7 @@ public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices) {
                 pressure.put(rule, weight);
             }
         });
-        return new Weights(pressure, false);
+        return new Weights(pressure, false, bandwidth);
     }
 
     /** Returns the penalty of a node with these pressure signals. */

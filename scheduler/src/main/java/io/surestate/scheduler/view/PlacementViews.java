@@ -2,6 +2,7 @@ package io.surestate.scheduler.view;
 
 import io.surestate.api.JobTypes;
 import io.surestate.api.Supernodes;
+import io.surestate.api.node.RdmaConditions;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Domain;
@@ -140,6 +141,7 @@ public final class PlacementViews {
                         node.getStatus().getQuarantinedList(),
                         entry.attested(),
                         entry.deviceConditions(),
+                        RdmaConditions.isDegraded(node.getStatus()),
                         quarters,
                         staying),
                 node.getSpec().getDomainsList(),
@@ -166,7 +168,8 @@ public final class PlacementViews {
                         node.getSpec(),
                         node.getStatus().getQuarantinedList(),
                         entry.attested(),
-                        entry.deviceConditions()),
+                        entry.deviceConditions(),
+                        RdmaConditions.isDegraded(node.getStatus())),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(List.of())).build());
     }
@@ -316,6 +319,7 @@ public final class PlacementViews {
                 spec.getDomainsList(),
                 () -> row(entry, spec, entry.capacity())
                         .deviceConditions(List.of())
+                        .degradedPort(false)
                         .build());
     }
 
@@ -329,6 +333,7 @@ public final class PlacementViews {
                 .devicesUsable(entry.usableDevices().totalMilli())
                 .attested(entry.attested())
                 .deviceConditions(entry.deviceConditions())
+                .degradedPort(RdmaConditions.isDegraded(node.getStatus()))
                 .epoch(node.getStatus().getEpoch());
     }
 }
