@@ -20,6 +20,7 @@ import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.metrics.MetricsEndpoint;
+import io.surestate.agent.rdma.LateLinks;
 import io.surestate.agent.rdma.RdmaWatch;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.agent.telemetry.CertificateCheck;
@@ -60,6 +61,7 @@ final class MonitoringAssembly {
     private final DeviceWatch devices;
     private final NvlinkWatch nvlinks;
     private final RdmaWatch rdma;
+    private final LateLinks lateLinks;
     private final DeviceSource nvidia;
 
     /** Discovers the hardware, and keeps polling it. */
@@ -84,6 +86,7 @@ final class MonitoringAssembly {
                 agent.data("rdma-ports"),
                 set(set(agent.config().discovery()).rdmaPorts()),
                 System::nanoTime);
+        this.lateLinks = new LateLinks(agent.sysfs());
         DevicePolling.start(devices, sources, agent.threads());
     }
 
@@ -170,6 +173,7 @@ final class MonitoringAssembly {
             devices.setCondition(condition, problems.fault());
             devices.setCondition(RdmaConditions.RATE, problems.rate());
         }
+        lateLinks.follow(rdma.ports()).ifPresent(devices::changeMachine);
     }
 
     /** Keeps a condition at the result of a quick check; an empty text clears it. */

@@ -34,7 +34,7 @@ public final class DeviceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceWatch.class);
     private static final String ORDINALS = "discovery/ordinals";
 
-    private final NodeSpec machine;
+    private NodeSpec machine;
     private final DeviceDirectory directory;
     private final Map<String, DeviceInventory> inventories = new LinkedHashMap<>();
     private final Set<String> everFound = new HashSet<>();
@@ -147,6 +147,12 @@ public final class DeviceWatch {
     /** Sets all the devices that are withheld because a task has left their memory taken, each with its reason. */
     public synchronized void setLeftoverMemory(Map<Integer, String> reasons) {
         leftoverMemory = Map.copyOf(reasons);
+        snapshot = compose();
+    }
+
+    /** Corrects what the node has apart from its devices. */
+    public synchronized void changeMachine(UnaryOperator<NodeSpec> change) {
+        machine = change.apply(machine);
         snapshot = compose();
     }
 

@@ -101,9 +101,10 @@ public final class SysfsNics {
         return files;
     }
 
-    /** Of its fastest port. */
+    /** Returns the rate of its fastest port. A port that is down shows a rate too, which does not count. */
     private static long rate(Path adapter) {
         return SysfsFiles.list(adapter.resolve("ports")).stream()
+                .filter(port -> !SysfsFiles.text(port.resolve("state")).endsWith("DOWN"))
                 .mapToLong(SysfsNics::portRate)
                 .max()
                 .orElse(0);

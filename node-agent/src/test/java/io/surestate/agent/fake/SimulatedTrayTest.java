@@ -27,6 +27,15 @@ class SimulatedTrayTest {
     }
 
     @Test
+    void aSlowPortRaisesTheConditionOfARealOne() {
+        tray.follow("slow-port\n");
+
+        assertThat(tray.snapshot().conditions().getConditionsList())
+                .extracting(NodeCondition::getName)
+                .containsExactly("rdma-rate");
+    }
+
+    @Test
     void itReadsFilesAsEditorsSaveThem() {
         tray.follow("\uFEFF# rehearsal\r\n\r\n  Clique\t5 \r\nGPU 0: links 9\r\n");
 

@@ -2,8 +2,10 @@ package io.surestate.agent.rdma;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.agent.discovery.SysfsNics;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.rdma.RdmaWatch.Problems;
+import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,5 +197,29 @@ class RdmaWatchTest {
         assertThat(watch.ports())
                 .filteredOn(port -> port.state().equals("INIT"))
                 .hasSize(72);
+    }
+
+    @Test
+    void aNicHasNoSpeedUntilItsLinkComesUpAndThenKeepsIt() throws IOException {
+        NodeSpec started =
+                NodeSpec.newBuilder().addAllNics(SysfsNics.read(root)).build();
+        assertThat(gigabits(started)).containsExactly(400L, 400L, 0L);
+        LateLinks links = new LateLinks(root);
+        assertThat(links.follow(watch.ports()).orElseThrow().apply(started)).isEqualTo(started);
+        assertThat(links.follow(watch.ports())).isEmpty();
+
+        set(0, "state", DOWN);
+        set(2, "state", ACTIVE);
+        set(2, "rate", "200 Gb/sec (2X NDR)");
+        poll(1);
+
+        assertThat(gigabits(links.follow(watch.ports()).orElseThrow().apply(started)))
+                .containsExactly(400L, 400L, 200L);
+    }
+
+    private static List<Long> gigabits(NodeSpec node) {
+        return node.getNicsList().stream()
+                .map(nic -> nic.getBitsPerSecond() / 1_000_000_000)
+                .toList();
     }
 }
