@@ -198,7 +198,7 @@ public final class DefaultScheduler implements Scheduler {
             if (lastDomains > 1
                     && at + 1 < requests.size()
                     && !requests.get(at + 1).greedy()) {
-                // The next request gives up NUMA alignment, which is worth no further domain.
+                // The next request gives up a preference such as NUMA alignment, which is worth no further domain.
                 rows.undo(tasks, consumablesBeforeLast);
                 List<TaskPlacement> closer = start(requests.get(at + 1).near(lastDomains - 1), scope);
                 if (closer.size() >= tasks.size()) {

@@ -13,6 +13,7 @@ import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.rule.BandwidthOrder;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Weights;
 import java.util.ArrayList;
@@ -27,14 +28,19 @@ final class GangRequests {
      * Returns the requests of a pending gang, from the most preferred down to its minimum.
      *
      * <p>Groups are placed one after another, so a preference can make the search miss a placement: a group that is spread
-     * or split evenly may leave no domain whole for the next. A gang of several groups therefore also tries the greedy
+     * or split evenly may leave no domain whole for the next, and one that prefers bandwidth may take the next one's
+     * node. A gang of several groups therefore also tries to do without that rule, and then the greedy
      * search, with the rules of its type and with those that it would have had without its classification.
      */
     static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights, Weights fallback) {
         List<GangRequest> requests =
                 new ArrayList<>(starts(spec, consumables, weights, arrangement(spec, weights, fallback), false));
         if (spec.getGroupsCount() > 1) {
-            Stream.of(weights, fallback)
+            Weights plain = weights.with(BandwidthOrder.ANY);
+            if (!plain.equals(weights)) {
+                requests.addAll(starts(spec, consumables, plain, arrangement(spec, weights, fallback), false));
+            }
+            Stream.of(plain, fallback.with(BandwidthOrder.ANY))
                     .distinct()
                     .forEach(rules -> requests.addAll(starts(spec, consumables, rules, arrangement(rules), true)));
         }

@@ -256,4 +256,15 @@ class BandwidthTest extends RackFixture {
         }
         return placements;
     }
+
+    /** Groups are placed one after another, so the node that the first prefers may be the one that the last needs. */
+    @Test
+    void aGangThatFitsOnlyWithoutTheRuleStarts() {
+        fabric("2228", spec -> spec.setMemoryBytes(64L << 30));
+        Job.Builder job = training(1);
+        for (int slot = 1; slot < 4; slot++) {
+            job.getSpecBuilder().addGroups(group(gang(1)).setName("g" + slot).addNodeSelector("name=a" + slot));
+        }
+        assertThat(run(job)).isEqualTo("aaaa");
+    }
 }
