@@ -71,7 +71,7 @@ class CapturedTraysTest {
                         Trays.GB300_ROCE,
                         144,
                         900,
-                        Map.of("rdma 200", 6L, "plain 200", 16L),
+                        Map.of("rdma 200", 1L, "rdma 0", 5L, "plain 200", 16L),
                         "1 (mlx5_8:1); 5 disabled|1 (mlx5_8:1)"),
                 new Expected(Trays.VERA_RUBIN, 352, 1_800, Map.of("rdma 200", 8L, "rdma 400", 4L), "12|12"));
     }
