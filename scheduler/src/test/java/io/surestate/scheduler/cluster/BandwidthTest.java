@@ -251,7 +251,7 @@ class BandwidthTest extends RackFixture {
         List<String> placements = new ArrayList<>();
         for (int number = 0; number < 24; number++) {
             Job.Builder job = TestCluster.job("t", "j" + number, random.nextInt(1, 4), random.nextInt(1, 3), 0);
-            group(job).getResourcesBuilder().setNetworkBitsPerSecond(random.nextInt(2) * 100 * GIGABIT);
+            group(job).getResourcesBuilder().setNetworkBitsPerSecond(random.nextInt(2) * 100L * GIGABIT);
             placements.add(nodes(typed(random.nextBoolean() ? "AI_TRAINING" : "BATCH", job)));
         }
         return placements;
