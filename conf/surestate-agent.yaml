@@ -25,6 +25,9 @@ checkpointDir: /shared/surestate/checkpoints
 # domains: [{level: rack, name: r7}, {level: tray, name: t3}]
 # labels: {pool: training}
 
+# Local disks for the storage of tasks, and for the copies of data sets (docs/use/data.md).
+# storage: {disks: [{path: /local/nvme0}], dataSetDir: /local/nvme1}
+
 # Allocatable resources. Default: all cores, and all memory less a reserve.
 # resources: {cores: "2-63", memory: 480Gi}
 

@@ -62,7 +62,7 @@ spec:
                     network: {description: "NIC bandwidth, up to 2^53 bit/s, from one NIC if possible. Default: 0.", type: string}
                     countables: {description: "Consumable resources of the cluster or the node, such as licenses, stored sorted by name: at most 64, each 1 to 2^53. Default: none. Job files may call it `consumables`; output uses `countables`.", type: object, additionalProperties: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
                     consumables: {description: "This is another spelling of countables.", type: object, additionalProperties: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
-                    storage: {description: "Space on one local storage device, up to 2^53 bytes. Default: 0.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                    storage: {description: "Space on one local disk, up to 2^53 bytes. Where the agent has `storage.disks`, the task gets a directory there. Default: 0.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                     numaAligned: {description: "Take all cores, and all devices whose NUMA node is known, from one NUMA node. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     numa_aligned: {description: "This is another spelling of numaAligned.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     deviceLink: {description: "Minimum direct link bandwidth between each pair of the task's devices, up to 2^53 bit/s. Default: 0.", type: string}
@@ -286,6 +286,24 @@ spec:
                       name: {description: "Directory below `inputs`. Default: the job's name.", type: string}
                 keepFirstTask: {description: "With `minCount`: a drain, a power budget or a lost attestation restarts the whole gang if the group's first task must go, because the other tasks meet at that one. Default: false, the gang goes on without it.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 keep_first_task: {description: "This is another spelling of keepFirstTask.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                dataSets:
+                  description: "At most 8 directories on shared storage, of which each task gets a read-only copy on its node's disk. Default: none."
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
+                      path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
+                      version: {description: "Any text of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                data_sets:
+                  description: "This is another spelling of dataSets."
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name: {type: string}
+                      path: {type: string}
+                      version: {type: string}
                 tenant: {description: "Tenant that owns the job; a tenant in the request header takes precedence. Default: `default`.", type: string}
                 uid: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 principal: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
@@ -330,7 +348,7 @@ spec:
                           network: {description: "NIC bandwidth, up to 2^53 bit/s, from one NIC if possible. Default: 0.", type: string}
                           countables: {description: "Consumable resources of the cluster or the node, such as licenses, stored sorted by name: at most 64, each 1 to 2^53. Default: none. Job files may call it `consumables`; output uses `countables`.", type: object, additionalProperties: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
                           consumables: {description: "This is another spelling of countables.", type: object, additionalProperties: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
-                          storage: {description: "Space on one local storage device, up to 2^53 bytes. Default: 0.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                          storage: {description: "Space on one local disk, up to 2^53 bytes. Where the agent has `storage.disks`, the task gets a directory there. Default: 0.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                           numaAligned: {description: "Take all cores, and all devices whose NUMA node is known, from one NUMA node. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                           numa_aligned: {description: "This is another spelling of numaAligned.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                           deviceLink: {description: "Minimum direct link bandwidth between each pair of the task's devices, up to 2^53 bit/s. Default: 0.", type: string}
@@ -531,6 +549,24 @@ spec:
                             name: {description: "Directory below `inputs`. Default: the job's name.", type: string}
                       keepFirstTask: {description: "With `minCount`: a drain, a power budget or a lost attestation restarts the whole gang if the group's first task must go, because the other tasks meet at that one. Default: false, the gang goes on without it.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       keep_first_task: {description: "This is another spelling of keepFirstTask.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                      dataSets:
+                        description: "At most 8 directories on shared storage, of which each task gets a read-only copy on its node's disk. Default: none."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
+                            path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
+                            version: {description: "Any text of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                      data_sets:
+                        description: "This is another spelling of dataSets."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name: {type: string}
+                            path: {type: string}
+                            version: {type: string}
                 retry:
                   description: "What happens when a task fails. Default: no retry."
                   type: object

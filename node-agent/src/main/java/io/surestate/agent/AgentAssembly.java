@@ -71,6 +71,7 @@ final class AgentAssembly {
     private final AgentThreads threads;
     private final AgentIdentity identity;
     private final ClusterClient client;
+    private final StorageAssembly storage;
     private final MonitoringAssembly node;
     private final DriverSettings settings;
     private final ProcessScans scans;
@@ -96,9 +97,10 @@ final class AgentAssembly {
         Optional<Containers> containers =
                 ContainersAssembly.of(agent.config(), tools, agent.dataDir(), threads, scans.table());
         this.images = containers.map(Containers::pulls);
-        this.node = new MonitoringAssembly(agent, sources, attached, containers);
+        this.storage = new StorageAssembly(agent);
+        this.node = new MonitoringAssembly(agent, sources, attached, containers, storage);
         this.power = PowerAssembly.of(agent, identity, node.devices(), clock);
-        this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers);
+        this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers, storage.hidden());
         this.fileSystems = new FileSystemStage(settings.shares(), AgentThreads.hooks("mounts", 1));
         this.hooks = HooksAssembly.of(agent, attached, settings, node);
         this.segments = DriverAssembly.segments(agent, settings);
@@ -129,6 +131,7 @@ final class AgentAssembly {
         stages.add(fileSystems);
         images.ifPresent(stages::add);
         stages.add(new Staging(client, settings.tasksDir(), threads.commands()));
+        stages.addAll(storage.stages(settings));
         stages.add(power);
         node.gpuMemoryStage().ifPresent(stages::add);
         hooks.prolog().ifPresent(stages::add);
@@ -160,6 +163,7 @@ final class AgentAssembly {
         // The driver has installed the helper that these checks use.
         node.watchConditions(settings, fileSystems);
         node.watch("unkillable", driver::unkillable);
+        storage.watchCondition(node);
         TaskRunner runner = new TaskRunner(driver, stages);
         runner.recover();
         threads.repeat("retention", () -> driver.expire(Instant.now()), CLEANUP_MILLIS);
@@ -199,7 +203,8 @@ final class AgentAssembly {
                 settings::token,
                 node.devices()::telemetry,
                 new PackageEnergy(agent.sysfs()),
-                settings.isolation()::group);
+                settings.isolation()::group,
+                storage::usedBytes);
         threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
         return usage;
     }
@@ -209,6 +214,7 @@ final class AgentAssembly {
         return () -> machine.get()
                 .map(sample -> sample.with(usage.live(clock.nowMillis()))
                         .with(images.map(ImagePulls::report).orElseGet(NodeImages::getDefaultInstance))
+                        .withDataSets(storage.dataSets())
                         .withCaps(power.enforced()));
     }
 

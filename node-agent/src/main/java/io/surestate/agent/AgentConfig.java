@@ -63,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  *     serves plain HTTP without authentication. Default: none.
  * @param containers How images are pulled and containers are run.
  * @param power The node's power rating, for power budgets and caps. Default: none, so nothing is capped.
+ * @param storage Local disks for tasks and data sets.
  */
 public record AgentConfig(
         @Nullable String clusterId,
@@ -86,7 +87,8 @@ public record AgentConfig(
         @Nullable HooksConfig hooks,
         @Nullable String metrics,
         @Nullable ContainersConfig containers,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PowerConfig power) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PowerConfig power,
+        @Nullable StorageConfig storage) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
     private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
@@ -394,6 +396,10 @@ public record AgentConfig(
             throw new IllegalArgumentException("hooks: set (expected: none with fakeNodes, which run no programs)");
         }
         containers = containers == null ? ContainersConfig.DEFAULT : containers;
+        storage = storage == null ? StorageConfig.DEFAULT : storage;
+        if (!fakeNodes.isEmpty() && !storage.equals(StorageConfig.DEFAULT)) {
+            throw new IllegalArgumentException("storage: set (expected: none with fakeNodes, which have no disks)");
+        }
         address = orEmpty(address);
         if (!address.matches("[A-Za-z0-9._:-]{0," + ApiLimits.NAME_CHARS_MAX + "}")) {
             throw new IllegalArgumentException(Names.message("address", address, "a host name or an IP address"));
@@ -461,7 +467,8 @@ public record AgentConfig(
                 hooks,
                 metrics,
                 containers,
-                power);
+                power,
+                storage);
     }
 
     static <T> T set(@Nullable T value) {

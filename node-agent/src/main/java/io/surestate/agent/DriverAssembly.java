@@ -28,8 +28,10 @@ import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +56,8 @@ final class DriverAssembly {
             AgentIdentity identity,
             Supplier<NodeSpec> node,
             Tools found,
-            Optional<Containers> containers)
+            Optional<Containers> containers,
+            List<Path> hidden)
             throws IOException {
         AgentConfig config = agent.config();
         AgentConfig.Drivers drivers = set(config.drivers());
@@ -67,7 +70,7 @@ final class DriverAssembly {
                             + " (expected: none, as the agent does not run as root or setpriv and unshare of util-linux are missing)");
         }
         Path checkpointDir = Path.of(set(config.checkpointDir())).toAbsolutePath();
-        SandboxPolicy sandbox = sandboxPolicy(agent, found, identity);
+        SandboxPolicy sandbox = sandboxPolicy(agent, found, identity, hidden);
         return new DriverSettings(
                 agent.dataDir().tasks(),
                 agent.data("lib"),
@@ -98,7 +101,8 @@ final class DriverAssembly {
                         agent.threads().workers()));
     }
 
-    private static SandboxPolicy sandboxPolicy(AgentContext agent, Tools tools, AgentIdentity identity) {
+    private static SandboxPolicy sandboxPolicy(
+            AgentContext agent, Tools tools, AgentIdentity identity, List<Path> hidden) {
         AgentConfig config = agent.config();
         AgentConfig.Drivers drivers = set(config.drivers());
         Optional<TlsFiles> files = Optional.ofNullable(config.tls());
@@ -108,7 +112,8 @@ final class DriverAssembly {
                         set(drivers.tenantAccounts()),
                         tools.privileged() ? "" : System.getProperty("user.name")),
                 set(drivers.isolateJobs()),
-                files.map(TlsFiles::key).stream().toList(),
+                Stream.concat(files.map(TlsFiles::key).stream(), hidden.stream())
+                        .toList(),
                 ContainersAssembly.allowed(drivers.mounts()).roots(),
                 agent.tls().map(store -> new JobCredentials(identity.jobTokenKey(), store)));
     }

@@ -66,11 +66,15 @@ final class MonitoringAssembly {
 
     /** Discovers the hardware, and keeps polling it. */
     MonitoringAssembly(
-            AgentContext agent, List<DeviceSource> sources, AttachJournal attached, Optional<Containers> containers)
+            AgentContext agent,
+            List<DeviceSource> sources,
+            AttachJournal attached,
+            Optional<Containers> containers,
+            StorageAssembly storage)
             throws IOException {
         this.agent = agent;
-        NodeSpec machine = MachineSpec.discover(
-                agent.config(), AgentContext.PROC, AgentContext.hostname(), agent.data("own-memory"), attached);
+        NodeSpec machine = storage.withDisks(MachineSpec.discover(
+                agent.config(), AgentContext.PROC, AgentContext.hostname(), agent.data("own-memory"), attached));
         this.devices = new DeviceWatch(
                 containers.isPresent()
                         ? ContainersAssembly.withStepSupport(

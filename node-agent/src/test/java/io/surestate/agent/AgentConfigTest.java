@@ -84,6 +84,7 @@ class AgentConfigTest {
                         null,
                         "",
                         null,
+                        null,
                         null));
     }
 

@@ -66,6 +66,7 @@ class BlockingCallsTest {
                     methods("usage.UsageMeter", "measured|live"),
                     methods("progress.ProgressWatch", "follow"),
                     methods("device.DeviceWatch", "snapshot"),
+                    methods("StorageAssembly", "dataSets|usedBytes"),
                     methods("registry.ImagePulls", "report|resolutions"),
                     methods("telemetry.MachineTelemetry", "newest"),
                     methods("power.PowerEnforcer", "enforced"))

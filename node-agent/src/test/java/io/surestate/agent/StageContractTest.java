@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills a whole agent while a task is in each of its stages. The next agent must leave nothing of that task. The network stage changes the
  * machine's packet filter, so {@code NetworkIsolationTest} does the same for it in a network namespace. The imex
  * stage makes a file that is meant to stay, and the filesystem and readiness stages keep nothing outside the process. {@code RemoteStepsTest}
- * kills the agent under steps, and {@code CleanGpuTest} beside a GPU that the gpumemory stage withholds.
+ * kills the agent under steps, {@code LocalDisksTest} beside data sets and storage, and {@code CleanGpuTest} beside a GPU that the gpumemory stage withholds.
  */
 @Tag("agent")
 class StageContractTest {
@@ -199,7 +199,15 @@ class StageContractTest {
         assertThat(listed.find()).isTrue();
         assertThat(listed.group(1).split(", ", -1))
                 .isSubsetOf(Stream.concat(
-                                Stream.of("filesystem", "network", "imex", "readiness", "steps", "gpumemory"),
+                                Stream.of(
+                                        "filesystem",
+                                        "data",
+                                        "storage",
+                                        "network",
+                                        "imex",
+                                        "readiness",
+                                        "steps",
+                                        "gpumemory"),
                                 Stream.of(Point.values()).map(point -> point.stage))
                         .toList());
     }

@@ -28,6 +28,11 @@ public final class AgentFeatures {
         return !node.getStatus().getAgentVersion().matches("0\\.[1-7]\\..*");
     }
 
+    /** Returns whether this node's agent copies data sets. An older one would start the task without them. */
+    public static boolean copiesDataSets(Node node) {
+        return !node.getStatus().getAgentVersion().matches("0\\.[1-7]\\..*");
+    }
+
     /** Returns whether the agent's {@code surestate-step} decodes the encoded variables of a plan. */
     public static boolean decodesStepVariables(String agentVersion) {
         return !agentVersion.matches("0\\.[1-4]\\..*");

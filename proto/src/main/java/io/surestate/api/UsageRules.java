@@ -22,6 +22,7 @@ public final class UsageRules {
                 && usage.getDeviceMemoryPeakBytes() >= 0
                 && usage.getEnergyJoules() >= 0
                 && usage.getCpuEnergyJoules() >= 0
-                && usage.getCpuThrottledMillis() >= 0;
+                && usage.getCpuThrottledMillis() >= 0
+                && usage.getStoragePeakBytes() >= 0;
     }
 }

@@ -79,7 +79,7 @@ public record PendingGang(
     }
 
     /** Returns how many tasks and spares the gang asks for. */
-    int fullSize() {
+    public int fullSize() {
         return variants.stream()
                 .limit(1)
                 .flatMap(variant -> variant.getGroupsList().stream())

@@ -71,6 +71,7 @@ final class JobView {
                         status.getImagesList().stream()
                                 .map(image -> image.getReference() + "@" + image.getDigest())
                                 .collect(Collectors.joining(", ")))
+                .pair("Data sets:", dataSets(job))
                 .pair("Size:", size(reply))
                 .pair("Domains:", domains(reply.getPlacement()))
                 .pair("Split:", split(reply.getPlacement()))
@@ -234,5 +235,13 @@ final class JobView {
             case TASK_STATE_FAILED -> task.getExitCode() == 0 ? "" : Integer.toString(task.getExitCode());
             default -> "";
         };
+    }
+
+    private static String dataSets(Job job) {
+        return job.getSpec().getGroupsList().stream()
+                .flatMap(group -> group.getDataSetsList().stream())
+                .map(one -> one.getName() + "=" + one.getPath() + "@" + one.getVersion())
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 }

@@ -31,6 +31,13 @@ final class UsageView {
                         "peak " + Sizes.about(most.getMemoryPeakBytes()) + ", mean "
                                 + Sizes.about(most.getMemoryMeanBytes())
                                 + (all.size() > 1 ? ", in the largest task" : "")));
+        all.stream()
+                .mapToLong(TaskUsage::getStoragePeakBytes)
+                .filter(bytes -> bytes > 0)
+                .max()
+                .ifPresent(most -> table.row(
+                        "Storage used:",
+                        "peak " + Sizes.about(most) + (all.size() > 1 ? ", in the largest task" : "")));
         List<TaskUsage> devices = all.stream()
                 .filter(usage -> usage.getDeviceMeasuredMillis() > 0)
                 .toList();

@@ -3,6 +3,8 @@ package io.surestate.agent.batch;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.SeccompPrograms;
+import io.surestate.api.task.DataSets;
+import io.surestate.api.task.TaskPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Has the fields that give the ranks in a step's container their variables and confinement. Stateless. */
+/** Has the fields that give the ranks in a step's container their variables, confinement and local directories. Stateless. */
 final class ContainerStepFields {
     /** An image cannot replace these variables, nor those of device plug-ins. */
     private static final String RESERVED =
@@ -52,6 +54,14 @@ final class ContainerStepFields {
     static List<String> of(Map<String, String> environment) {
         String reserved = RESERVED + "|" + environment.getOrDefault("SURESTATE_PLUGIN_VARIABLES", "");
         List<String> fields = new ArrayList<>(confinement());
+        environment.forEach((name, path) -> {
+            if (name.equals(TaskPaths.STORAGE_VARIABLE) || name.startsWith(DataSets.VARIABLE_PREFIX)) {
+                fields.addAll(List.of(
+                        "source " + path,
+                        "target " + path,
+                        name.equals(TaskPaths.STORAGE_VARIABLE) ? "flags " : "flags ro"));
+            }
+        });
         fields.add("reserved-names " + whole(reserved));
         // The profile and the entry point see only these of the step's variables, and those of --container-env.
         fields.add("set-up-names " + whole(reserved + "|HOME|USER|LOGNAME|TERM"));

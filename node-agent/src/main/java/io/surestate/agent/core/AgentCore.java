@@ -248,6 +248,7 @@ public final class AgentCore implements AgentLink.Events {
                     .setTelemetry(sample.telemetry())
                     .addAllUsage(sample.usage())
                     .addAllCaps(sample.caps());
+            heartbeat.addAllDataSets(sample.dataSets());
             if (sample.images().getSerializedSize() > 0) {
                 heartbeat.setImages(sample.images());
             }

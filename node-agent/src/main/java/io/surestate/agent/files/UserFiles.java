@@ -52,9 +52,12 @@ public final class UserFiles implements FileAccess {
 
     @Override
     public List<String> list(Path directory, int limit) throws IOException {
-        return Stream.of(text("list", directory, limit).split("\0", -1))
-                .filter(name -> !name.isEmpty())
-                .toList();
+        return names(text("list", directory, limit + 2L)).limit(limit).toList();
+    }
+
+    /** Returns the names in the helper's reply, without the two that every directory has. */
+    static Stream<String> names(String listed) {
+        return Stream.of(listed.split("\0", -1)).filter(name -> !name.matches("\\.{0,2}"));
     }
 
     @Override

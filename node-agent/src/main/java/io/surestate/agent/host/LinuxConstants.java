@@ -86,6 +86,7 @@ public final class LinuxConstants {
             setresgid 119 149
             setresuid 117 147
             setsid 112 157
+            setxattr 188 5
             statfs 137 43
             umount2 166 39
             unshare 272 97

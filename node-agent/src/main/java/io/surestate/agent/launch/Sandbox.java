@@ -211,6 +211,17 @@ final class Sandbox {
         return paths;
     }
 
+    /** Returns what the task would not see of the node's files, if it had no image. */
+    TaskView view() throws IOException {
+        List<Path> hidden = new ArrayList<>(hidden());
+        for (Path temporary : policy.isolate() ? PRIVATE : List.<Path>of()) {
+            hidden.add(FileAccess.local().resolve(temporary));
+        }
+        List<Path> shown = new ArrayList<>(List.of(tenantCheckpoints().resolve(task.getTenant())));
+        shown.addAll(shared(List.of()));
+        return new TaskView(Optional.of(account), hidden, shown);
+    }
+
     /** The mount sources of a task with an image. */
     PinnedSources containerSources(List<Path> volumes) throws IOException {
         Map<Path, Path> trusted = new HashMap<>();

@@ -10,7 +10,7 @@ import java.util.Optional;
  * How this node confines authenticated jobs.
  *
  * @param isolate whether tasks without an image get their job's namespaces
- * @param secrets files outside the data directory that no task may see
+ * @param secrets files and directories outside the data directory that no task may see
  * @param shared directories that stay visible even below a job's private temporary directories
  * @param credentials for MPI launchers; empty without TLS
  */

@@ -163,6 +163,11 @@ public record TaskDirectory(Path path) {
         return path.resolve("out-of-memory");
     }
 
+    /** Its directory on a local disk has held more than its storage, so it is to be killed. */
+    public Path storageExceededMark() {
+        return path.resolve("storage-exceeded");
+    }
+
     /** Exists while the program has ended and its launcher waits for the writers of the output files. */
     public Path flushingMark() {
         return path.resolve("flushing");

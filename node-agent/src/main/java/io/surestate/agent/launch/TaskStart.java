@@ -159,6 +159,8 @@ public final class TaskStart {
         prestart.run(launch);
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
         String user = account.map(Account::name).orElseGet(() -> System.getProperty("user.name"));
+        Map<String, String> defaults = launch.variables();
+        defaults.putAll(Map.of("USER", user, "LOGNAME", user));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
                 ? plan(
                         launch.task(),
@@ -166,8 +168,7 @@ public final class TaskStart {
                         sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
                         deviceFilter,
-                        mps.applyTo(environment(
-                                task, directory, home, checkpoints, devices, Map.of("USER", user, "LOGNAME", user))),
+                        mps.applyTo(environment(task, directory, home, checkpoints, devices, defaults)),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps, launch.volumes()) : List.of())
                 : fromImage(launch, directory, checkpoints, devices, mps, sandbox, user, found)
                         .with(copierFields(launch, directory, account, mps, sandbox));

@@ -5,9 +5,11 @@ import io.surestate.api.v1.Mount;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A task whose program is about to start, and what the stages add to it. Not thread-safe. */
 public final class Launch {
@@ -16,6 +18,11 @@ public final class Launch {
     private final List<Path> volumes = new ArrayList<>();
     private final List<Instruction> instructions = new ArrayList<>();
     private final Map<Integer, Container> containers = new HashMap<>();
+
+    /** The task gets these, and each of its containers also the mounts below. */
+    private final Map<String, String> sharedVariables = new LinkedHashMap<>();
+
+    private final List<Mount> sharedMounts = new ArrayList<>();
 
     /** One instruction to {@code launcher.pl}. */
     public record Instruction(String kind, String value) {}
@@ -56,6 +63,30 @@ public final class Launch {
         return List.copyOf(volumes);
     }
 
+    /**
+     * Shows the task a directory that the agent has made for it, and names that in a variable.
+     *
+     * @param inContainer is where each of its containers has the directory
+     */
+    public void addDirectory(String variable, Path source, String inContainer, boolean readOnly) {
+        if (task.getGroup().getImage().isEmpty()) {
+            addInstruction("expose", source.toString());
+            sharedVariables.put(variable, source.toString());
+        } else {
+            sharedVariables.put(variable, inContainer);
+            sharedMounts.add(Mount.newBuilder()
+                    .setSource(source.toString())
+                    .setTarget(inContainer)
+                    .setReadOnly(readOnly)
+                    .build());
+        }
+    }
+
+    /** Returns the variables that name those directories. */
+    public Map<String, String> variables() {
+        return new LinkedHashMap<>(sharedVariables);
+    }
+
     public void addInstruction(String kind, String value) {
         instructions.add(new Instruction(kind, value));
     }
@@ -70,6 +101,12 @@ public final class Launch {
     }
 
     public Container container(int position) {
-        return containers.getOrDefault(position, Container.PLAIN);
+        Container own = containers.getOrDefault(position, Container.PLAIN);
+        Map<String, String> variables = new LinkedHashMap<>(own.variables());
+        variables.putAll(sharedVariables);
+        return new Container(
+                variables,
+                Stream.concat(sharedMounts.stream(), own.mounts().stream()).toList(),
+                own.configFile());
     }
 }

@@ -32,6 +32,11 @@ public abstract class PrestartStage implements TaskStage {
     /** May block. The setup may have been incomplete. */
     protected abstract void tearDown(String allocationId);
 
+    /** Returns whether a teardown that has returned must be repeated. */
+    protected boolean isLeftOver(String allocationId) {
+        return false;
+    }
+
     /** Notes that a task has something to tear down. */
     protected final void track(String allocationId) {
         holders.computeIfAbsent(allocationId, id -> new Holder());
@@ -73,10 +78,10 @@ public abstract class PrestartStage implements TaskStage {
         if (holder == null) {
             return Release.done(ended);
         }
-        if (holder.teardown.isEmpty()) {
+        if (holder.teardown.isEmpty() || (holder.teardown.get().isDone() && isLeftOver(id))) {
             holder.teardown = Optional.of(CompletableFuture.runAsync(() -> tearDown(id, holder), workers));
         }
-        if (!holder.teardown.get().isDone()) {
+        if (!holder.teardown.get().isDone() || isLeftOver(id)) {
             return new Release.Waiting("the cleanup of its " + name());
         }
         holders.remove(id);

@@ -19,6 +19,7 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TaskUsage;
+import io.surestate.manifest.Quantity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -258,6 +259,9 @@ final class ProcessTask {
             // Cgroups v1 have no memory.oom.group: the kernel killed only one process.
             killer.begin(nowMillis, 0);
         }
+        if (exceedsStorage() && record.exit().isEmpty()) {
+            killer.begin(nowMillis, 0);
+        }
         askForCheckpoints(nowMillis, scans.table());
         if (record.leader().isPresent() && !killer.begun()) {
             warning.poll(nowMillis, firstPollMillis, record.leader().get(), scans.table());
@@ -273,6 +277,11 @@ final class ProcessTask {
                 drain(nowMillis, scan.get().processes(), scans.table());
             }
         }
+    }
+
+    private boolean exceedsStorage() {
+        return desired.getAllocation().getClaim().getStorageCount() > 0
+                && Files.exists(directory.storageExceededMark());
     }
 
     private void askForCheckpoints(long nowMillis, ProcessTable table) throws IOException {
@@ -455,6 +464,14 @@ final class ProcessTask {
             end(TaskState.TASK_STATE_LOST, "the node's lease expired; the task was killed");
         } else if (Files.exists(directory.stopMark())) {
             end(TaskState.TASK_STATE_CANCELLED, "stopped" + FailureReason.unwritten(record));
+        } else if (exceedsStorage() && !exit.equals(Optional.of(new Exit(0, 0)))) {
+            fail(
+                    EndCode.END_CODE_STORAGE_EXCEEDED,
+                    "killed: its directory held more than its storage of "
+                            + Quantity.formatBytes(desired.getAllocation()
+                                    .getClaim()
+                                    .getStorage(0)
+                                    .getBytes()));
         } else if (exit.isEmpty()) {
             fail(EndCode.END_CODE_EXIT_UNKNOWN, "its launcher was killed; how the program ended is unknown");
         } else if (!exit.get().equals(new Exit(0, 0))) {

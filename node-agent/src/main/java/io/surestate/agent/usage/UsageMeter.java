@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class UsageMeter {
     private final Supplier<List<DeviceTelemetry>> devices;
     private final PackageEnergy energy;
     private final Function<String, Optional<ControlGroup>> groups;
+    private final ToLongFunction<String> storageBytes;
     private final Map<String, UsageSum> sums = new HashMap<>();
     private final Map<String, TaskUsage> totals = new ConcurrentHashMap<>();
     private final Map<String, KnownTask> ended = new HashMap<>();
@@ -57,8 +59,10 @@ public final class UsageMeter {
             Function<DesiredTask, String> token,
             Supplier<List<DeviceTelemetry>> devices,
             PackageEnergy energy,
-            Function<String, Optional<ControlGroup>> groups) {
+            Function<String, Optional<ControlGroup>> groups,
+            ToLongFunction<String> storageBytes) {
         this.groups = groups;
+        this.storageBytes = storageBytes;
         this.steps = new StepRecords(tasksDir);
         this.table = table;
         this.tasksDir = tasksDir;
@@ -102,6 +106,8 @@ public final class UsageMeter {
         TaskUsage total = sampled.toBuilder()
                 .setCpuMillis(sampled.getCpuMillis() + unsampled)
                 .setCpuEnergyJoules(sampled.getCpuEnergyJoules() + Math.round(energy.joules(unsampled)))
+                .setStoragePeakBytes(
+                        Math.max(sampled.getStoragePeakBytes(), storageBytes.applyAsLong(task.allocationId())))
                 .setCpuThrottledMillis(groups.apply(task.allocationId())
                         .map(ControlGroup::throttledMillis)
                         .orElse(0L))
@@ -144,6 +150,7 @@ public final class UsageMeter {
                         groups.apply(id).map(ControlGroup::unreclaimableBytes).orElse(0L);
                 sum.addProcesses(millis, now.cpuMillis(), Math.max(now.memoryBytes(), charged));
                 sum.addDevices(millis, task.desired().getAllocation().getClaim().getDevicesList(), readings);
+                sum.addStorage(storageBytes.applyAsLong(id));
                 totals.put(id, sum.total());
                 store(id, sum.total());
                 live.add(sum.live(id));

@@ -43,6 +43,10 @@ final class UsageSum {
                 .setMemoryMeanBytes(Math.round(byteMillis / total.getMeasuredMillis()));
     }
 
+    void addStorage(long bytes) {
+        total.setStoragePeakBytes(Math.max(total.getStoragePeakBytes(), bytes));
+    }
+
     void addCpuEnergy(double more) {
         cpuJoules += more;
         total.setCpuEnergyJoules(Math.round(cpuJoules));

@@ -3,6 +3,7 @@ package io.surestate.agent.oci;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.agent.cache.DiskCache;
 import io.surestate.agent.host.Tools;
 import io.surestate.daemon.Program;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class ImageCacheTest {
         new Program("mount", BOUNDS).execute(List.of("-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString()));
         try {
             ImageCache cache = new ImageCache(disk.resolve("images"), 1L << 40, () -> Set.of("sha256:aa"));
-            ImageCache.Content content = home -> Files.write(home.resolve("file"), new byte[8 << 20]);
+            DiskCache.Content content = home -> Files.write(home.resolve("file"), new byte[8 << 20]);
             Path used = cache.add(ImageCache.Origin.REGISTRY, "sha256:aa", content);
             Path unused = cache.add(ImageCache.Origin.REGISTRY, "sha256:bb", content);
             assertThat(unused).exists();

@@ -156,7 +156,8 @@ class IsolationTest {
                 task -> "none",
                 List::of,
                 new PackageEnergy(root),
-                id -> Optional.of(groups.of(id)));
+                id -> Optional.of(groups.of(id)),
+                id -> 0);
     }
 
     @ParameterizedTest

@@ -42,7 +42,8 @@ class MeasuredUseTest {
                 task -> "none",
                 () -> readings,
                 new PackageEnergy(root),
-                id -> Optional.empty());
+                id -> Optional.empty(),
+                id -> 0);
     }
 
     @Test

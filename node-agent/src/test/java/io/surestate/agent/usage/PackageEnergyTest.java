@@ -58,7 +58,8 @@ class PackageEnergyTest {
                 task -> "none",
                 List::of,
                 new PackageEnergy(root),
-                id -> Optional.empty());
+                id -> Optional.empty(),
+                id -> 0);
         meter.measured(List.of(task(1, TaskState.TASK_STATE_RUNNING, 0), task(2, TaskState.TASK_STATE_RUNNING, 0)));
         long joules = 0;
         double idle = 0;

@@ -116,6 +116,9 @@ public interface JobLimits {
     /** For this long after its placement, a job whose tasks have not all started does not reach its time limit. */
     long START_UP_MILLIS_MAX = 3_600_000;
 
+    /** The same for a job with data sets, which its nodes may have to copy. */
+    long COPY_MILLIS_MAX = 6 * START_UP_MILLIS_MAX;
+
     long TIME_LIMIT_MILLIS_MIN = 1_000;
 
     int LIVE_TASKS_MAX = 1_000_000;

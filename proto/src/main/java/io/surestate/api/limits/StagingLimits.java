@@ -1,6 +1,6 @@
 package io.surestate.api.limits;
 
-/** Limits of the files that tasks start with: uploads, and results of earlier jobs. */
+/** Limits of the files that tasks start with: uploads, results of earlier jobs, and data sets. */
 public interface StagingLimits {
     /** Each part of an upload but the last. */
     int PART_BYTES = 1 << 20;
@@ -28,4 +28,19 @@ public interface StagingLimits {
 
     /** Tasks that the inputs of one group are copied from. */
     int SOURCES_MAX = 10_000;
+
+    /** Data sets of one group. */
+    int DATA_SETS_MAX = 8;
+
+    /** The version of a data set. */
+    int VERSION_CHARS_MAX = 128;
+
+    /** Files and directories of one data set. */
+    int DATA_SET_ENTRIES_MAX = 5_000_000;
+
+    /** Directories of a data set within each other. */
+    int DATA_SET_DEPTH_MAX = 64;
+
+    /** Copies of data sets that one node keeps and reports. */
+    int COPIES_MAX = 256;
 }

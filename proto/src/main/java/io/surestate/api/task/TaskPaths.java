@@ -21,6 +21,9 @@ public final class TaskPaths {
 
     public static final String CONDITION_PREFIX = "filesystem:";
 
+    /** This variable names a task's directory on a local disk. */
+    public static final String STORAGE_VARIABLE = "SURESTATE_STORAGE_DIR";
+
     private TaskPaths() {}
 
     /** Returns absolute paths and perhaps {@link #CHECKPOINT_DIR}. What only the task's program opens is not among them. */
@@ -38,6 +41,7 @@ public final class TaskPaths {
         group.getCommandList().stream().findFirst().filter(program -> onHost).ifPresent(paths::add);
         addContainer(paths, group.getImage(), group.getMountsList());
         group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
+        group.getDataSetsList().forEach(dataSet -> paths.add(dataSet.getPath()));
         paths.removeIf(path -> !path.startsWith("/"));
         checkpoint
                 .map(CheckpointPolicy::getWhere)
@@ -46,7 +50,7 @@ public final class TaskPaths {
     }
 
     /** Works on the text, since a path of the node need not be valid in the server's locale. */
-    private static String normalize(String path) {
+    public static String normalize(String path) {
         Deque<String> names = new ArrayDeque<>();
         for (String name : path.split("/", -1)) {
             if (name.equals("..")) {

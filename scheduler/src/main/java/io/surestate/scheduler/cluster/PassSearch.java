@@ -42,6 +42,7 @@ final class PassSearch {
     private final PassReservations reservations;
     private final PassRestrictions restrictions;
     private final ImageLocality imageLocality;
+    private final DataSetLocality dataSets;
     private final ReplicaSpread replicas;
 
     private final Map<PassRestrictions.Key, NodeScope> scopes = new LinkedHashMap<>();
@@ -61,6 +62,7 @@ final class PassSearch {
         this.reservations = reservations;
         this.restrictions = restrictions;
         this.replicas = new ReplicaSpread(tracker.state(), signals);
+        this.dataSets = new DataSetLocality(tracker.state(), signals);
         this.imageLocality = new ImageLocality(tracker.state(), signals);
     }
 
@@ -118,21 +120,18 @@ final class PassSearch {
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
         parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
-        List<NodeScope> first = new ArrayList<>();
-        boolean plain = requests.rigid && gang.avoided().disfavored().isEmpty();
-        if (plain) {
-            preferred(requests, job, scope).ifPresent(first::add);
-        }
-        if (requests.key.channel().choosesDomain()) {
-            first.addAll(RoomiestDomains.of(
-                    tracker.state(), tracker.eligibleNodes().contains(requests.nodes(tracker)), scope));
-        } else if (plain) {
-            first.addAll(replicas.preferred(entry.job(), scope));
-            first.addAll(entry.hasImages() ? imageLocality.preferred(entry.job().getSpec(), scope) : List.of());
-        }
-        for (NodeScope nodes : first) {
+        for (NodeScope nodes : triedFirst(entry, job, gang, scope)) {
             QuotaPlacer.Result tried = placer.place(gang, entry.accounts(), quota, nodes);
             int domains = parts.scheduler().lastDomains();
+            if (!requests.rigid
+                    && !requests.key.channel().choosesDomain()
+                    && tried.placement()
+                            .filter(placed -> placed.getPlacementsCount() < gang.fullSize())
+                            .isPresent()) {
+                // No data set is worth a smaller gang.
+                parts.scheduler().undo();
+                continue;
+            }
             if (tried.placement().isPresent()
                     && domains > 1
                     && ownWindows(requests).isEmpty()) {
@@ -158,6 +157,41 @@ final class PassSearch {
                     .orElse(result);
         }
         return result;
+    }
+
+    /**
+     * Returns the parts of the scope that the job prefers, best first. Within each, the nodes that have its data sets come first. Once a
+     * service is in enough domains, its data sets count more than an even spread.
+     */
+    private List<NodeScope> triedFirst(PendingJobs.Entry entry, QueuedJob job, PendingGang gang, NodeScope scope) {
+        RequestClass requests = entry.requests();
+        List<String> avoided = gang.avoided().disfavored();
+        boolean plain = requests.rigid && avoided.isEmpty();
+        boolean choosesDomain = requests.key.channel().choosesDomain();
+        List<NodeScope> places = new ArrayList<>();
+        List<NodeScope> evenSpread = new ArrayList<>();
+        if (plain) {
+            preferred(requests, job, scope).ifPresent(places::add);
+        }
+        if (choosesDomain) {
+            places.addAll(RoomiestDomains.of(
+                    tracker.state(), tracker.eligibleNodes().contains(requests.nodes(tracker)), scope));
+        } else if (plain) {
+            (replicas.isInEnoughDomains(entry.job()) ? evenSpread : places)
+                    .addAll(replicas.preferred(entry.job(), scope));
+        }
+        List<NodeScope> first = new ArrayList<>();
+        for (NodeScope place : places) {
+            first.addAll(dataSets.preferred(entry.job(), place, avoided));
+            first.add(place);
+        }
+        evenSpread.forEach(place -> first.addAll(dataSets.preferred(entry.job(), place, avoided)));
+        first.addAll(dataSets.preferred(entry.job(), scope, avoided));
+        first.addAll(evenSpread);
+        if (plain && !choosesDomain && entry.hasImages()) {
+            first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
+        }
+        return first;
     }
 
     /**

@@ -116,7 +116,7 @@ final class Preemptions {
     List<GangPlacement> preempt(Phase.Input input) {
         List<GangPlacement> cleared = preemptor.clearReservedNodes(input.calendar());
         Preemptor.Turn turn = cleared.isEmpty()
-                ? preemptor.forStarts(input.open(), lacking(input, JobEntry::wantsReplacements))
+                ? preemptor.forStarts(input.open(), input.signals(), lacking(input, JobEntry::wantsReplacements))
                 : new Preemptor.Turn(cleared, true);
         wanted = false;
         growthIsNext = turn.gangs().isEmpty();
@@ -135,7 +135,7 @@ final class Preemptions {
     /** Gives the guarantees of other tenants an extra turn, before a borrower starts that could not be preempted at once. */
     List<GangPlacement> reclaimBefore(Job borrower, Phase.Input input) {
         Predicate<String> others = tenant -> !tenant.equals(borrower.getTenant());
-        Preemptor.Turn starts = preemptor.forGuaranteedStarts(input.open(), others);
+        Preemptor.Turn starts = preemptor.forGuaranteedStarts(input.open(), input.signals(), others);
         Preemptor.Turn turn = starts.gangs().isEmpty() ? forGrowth(input, others) : starts;
         return turn.gangs().isEmpty() ? List.of() : taken(turn, input.clusterMillis());
     }

@@ -61,6 +61,11 @@ final class ReplicaSpread {
                 .toList();
     }
 
+    /** Returns whether the job is a replica whose service is in as many domains as small replicas would fill. */
+    boolean isInEnoughDomains(Job job) {
+        return job.hasReplicaOf() && replicas(job).size() >= SMALL_REPLICA_DOMAINS;
+    }
+
     void placed(Job job, GangPlacement placement) {
         if (job.hasReplicaOf()) {
             count(placement.getPlacementsList().stream().map(Placement::getNode), replicas(job));

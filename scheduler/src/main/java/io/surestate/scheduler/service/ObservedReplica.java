@@ -2,6 +2,7 @@ package io.surestate.scheduler.service;
 
 import io.surestate.api.Ranges;
 import io.surestate.api.Services;
+import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -160,7 +161,8 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
         ReadinessProbe probe = entry.job().getReplicaOf().getReadiness();
         boolean starting = replica.getState() == ReplicaState.REPLICA_STATE_STARTING;
         long limit = starting ? probe.getStartupTimeoutMillis() : probe.getUnreadyTimeoutMillis();
-        if (replica.getState() == ReplicaState.REPLICA_STATE_READY || nowMillis - replica.getSinceMillis() < limit) {
+        long sinceMillis = starting ? startupMillis(replica, entry, nowMillis) : replica.getSinceMillis();
+        if (replica.getState() == ReplicaState.REPLICA_STATE_READY || nowMillis - sinceMillis < limit) {
             return Optional.empty();
         }
         Blame blame = starting ? Blame.NEVER_READY : Blame.FAILED;
@@ -168,6 +170,19 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
                 (starting ? "not ready within " : "unready for ") + Ranges.describe(limit) + ": "
                         + replica.getMessage(),
                 nodes.stream().allMatch(NodeEntry::ready) ? blame : Blame.NONE));
+    }
+
+    /** Returns when the startup timeout began. The copy of a data set does not count, since it may take far longer than any start. */
+    private static long startupMillis(Replica replica, JobEntry entry, long nowMillis) {
+        if (!DataSets.areUsedBy(entry.job().getSpec())) {
+            return replica.getSinceMillis();
+        }
+        boolean copies = entry.tasks().stream()
+                .anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED
+                        || task.getState() == TaskState.TASK_STATE_STARTING);
+        return copies
+                ? nowMillis
+                : Math.max(replica.getSinceMillis(), entry.job().getStatus().getRunStartedMillis());
     }
 
     /**

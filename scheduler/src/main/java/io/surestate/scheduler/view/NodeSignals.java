@@ -51,4 +51,9 @@ public interface NodeSignals {
     default boolean hasImages(String node, List<String> references) {
         return false;
     }
+
+    /** Returns the nodes that have a copy of a data set, or are making one, in no particular order. */
+    default Set<String> holdersOf(String dataSetId) {
+        return Set.of();
+    }
 }

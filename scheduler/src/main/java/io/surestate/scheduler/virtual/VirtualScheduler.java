@@ -21,6 +21,7 @@ public final class VirtualScheduler {
     private final VirtualCluster cluster;
     private final ClusterQueue queue;
     private final Map<String, Job> changed = new TreeMap<>();
+    private NodeSignals signals = NodeSignals.NONE;
 
     /** Connects the queue to the cluster, so that it gets every job that changes from now on. */
     public VirtualScheduler(VirtualCluster cluster, ClusterQueue queue) {
@@ -28,6 +29,11 @@ public final class VirtualScheduler {
         this.queue = queue;
         cluster.onJobChange(job -> changed.put(job.getUid(), job));
         sync();
+    }
+
+    /** Lets the queue see what nodes report, which is nothing otherwise. */
+    public void observe(NodeSignals reported) {
+        signals = reported;
     }
 
     /** Shows the queue the present state and time. */
@@ -50,7 +56,7 @@ public final class VirtualScheduler {
     public void settle(Consumer<Plan> committing, BooleanSupplier goOn) {
         sync();
         while (queue.nextPlanMillis() <= cluster.timeMillis() && goOn.getAsBoolean()) {
-            queue.plan(NodeSignals.NONE).ifPresent(plan -> {
+            queue.plan(signals).ifPresent(plan -> {
                 committing.accept(plan);
                 Collection<Job> victims = victims(plan);
                 cluster.commit(plan);

@@ -33,6 +33,7 @@ import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.SetAccelerator;
 import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.statemachine.state.ClusterState;
@@ -171,6 +172,11 @@ public final class TestCluster {
                 .map(Task::getNode)
                 .filter(node -> !node.isEmpty())
                 .toList();
+    }
+
+    /** Lets the queue see what nodes report. */
+    public void observe(NodeSignals signals) {
+        scheduler.observe(signals);
     }
 
     public void starvationLimit(long millis) {

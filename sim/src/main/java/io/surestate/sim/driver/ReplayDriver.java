@@ -7,6 +7,7 @@ import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.sim.external.ExternalScheduler;
@@ -92,6 +93,11 @@ public final class ReplayDriver {
     /** Lets a user's scheduler take the place of the queue. The caller does so before the first job, and closes it. */
     public void delegateTo(ExternalScheduler other) {
         external = Optional.of(other);
+    }
+
+    /** Lets the queue see what nodes report, which is nothing otherwise. */
+    public void observe(NodeSignals signals) {
+        scheduler.observe(signals);
     }
 
     /** Returns the queue, which knows the cluster as of the last {@link #pass} or {@link #sync}. */

@@ -364,6 +364,7 @@ public final class SbatchJob {
                 .flatMap(CpuFrequencies::ofSlurm)
                 .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
         TemporaryDisk.applyTo(group, options, cluster, submitter);
+        DataSetOption.applyTo(group, options, cluster, submitter);
         share.gres().forEach(gres -> gres.addTo(group));
         options.get(JobOption.LICENSES, (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())

@@ -93,7 +93,11 @@ public record JobRun(
 
     /** A program that fails before its agent has reported it as running has no start, although it ran. */
     private static long startOf(long startedMillis, long allocatedMillis, Termination end) {
-        boolean ran = List.of(EndCode.END_CODE_NONZERO_EXIT, EndCode.END_CODE_SIGNALLED, EndCode.END_CODE_OUT_OF_MEMORY)
+        boolean ran = List.of(
+                        EndCode.END_CODE_NONZERO_EXIT,
+                        EndCode.END_CODE_SIGNALLED,
+                        EndCode.END_CODE_OUT_OF_MEMORY,
+                        EndCode.END_CODE_STORAGE_EXCEEDED)
                 .contains(end.getCode());
         return startedMillis == 0 && ran ? allocatedMillis : startedMillis;
     }

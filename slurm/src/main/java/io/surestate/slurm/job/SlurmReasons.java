@@ -73,7 +73,7 @@ final class SlurmReasons {
                     END_CODE_INIT_CONTAINER_FAILED,
                     END_CODE_COMMAND_NOT_RUNNABLE,
                     END_CODE_ELEMENTS_FAILED -> "NonZeroExitCode";
-            case END_CODE_SIGNALLED -> "RaisedSignal";
+            case END_CODE_SIGNALLED, END_CODE_STORAGE_EXCEEDED -> "RaisedSignal";
             case END_CODE_OUT_OF_MEMORY -> "OutOfMemory";
             case END_CODE_NODE_FAILED -> "NodeDown";
             case END_CODE_TIME_LIMIT -> "TimeLimit";

@@ -62,6 +62,7 @@ public final class Step {
                         JobOption.CONSTRAINT,
                         JobOption.CPU_FREQ,
                         JobOption.TMP,
+                        JobOption.DATA_SET,
                         JobOption.PORTS)
                 .filter(options::has)
                 .map(Option::name)

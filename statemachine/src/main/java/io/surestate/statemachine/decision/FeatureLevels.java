@@ -333,6 +333,9 @@ public final class FeatureLevels {
     /** A service can replace its split replicas. */
     public static final int SPLIT_REPLICAS = 13;
 
+    /** A job can have data sets, and then has longer to start before its time limit ends it. */
+    public static final int DATA_SETS = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
     public static final int NEWEST = 13;
 

@@ -3,6 +3,7 @@ package io.surestate.statemachine.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
@@ -14,6 +15,7 @@ import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.TestCluster;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,10 +34,11 @@ class ProgramTimeTest {
         cluster.close();
     }
 
-    private void place(int level) {
+    private void place(int level, DataSet... dataSets) {
         cluster.run(Commands.raiseLevel(level));
         JobSpec.Builder spec = Commands.gang(2).toBuilder().setTimeLimitMillis(LIMIT);
         spec.getRetryBuilder().setMaxAttempts(2);
+        spec.getGroupsBuilder(0).addAllDataSets(List.of(dataSets));
         uid = cluster.submit("train", spec.build()).getUid();
         cluster.place(uid);
     }
@@ -120,6 +123,17 @@ class ProgramTimeTest {
         pass(LIMIT - 1_000);
         assertThat(status().getPhase()).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
         pass(2_000);
+        assertThat(status().getEndCause()).isEqualTo(EndCause.END_CAUSE_TIME_LIMIT);
+    }
+
+    @Test
+    void aJobHasLongerToCopyItsDataSets() {
+        place(
+                FeatureLevels.DATA_SETS,
+                DataSet.newBuilder().setName("w").setPath("/m").setVersion("1").build());
+        pass(2 * JobLimits.START_UP_MILLIS_MAX);
+        assertThat(status().getEndCause()).isEqualTo(EndCause.END_CAUSE_UNSPECIFIED);
+        pass(JobLimits.COPY_MILLIS_MAX);
         assertThat(status().getEndCause()).isEqualTo(EndCause.END_CAUSE_TIME_LIMIT);
     }
 

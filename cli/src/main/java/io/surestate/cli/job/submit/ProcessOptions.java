@@ -6,6 +6,7 @@ import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.command.output.OutputFormat;
+import io.surestate.slurm.batch.DataSetOption;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +56,13 @@ final class ProcessOptions {
                     "Wait for this job or array to succeed, and copy a file or directory that it left to inputs/JOB; may be repeated.")
     private List<String> inputs = List.of();
 
+    @Option(
+            names = "--data-set",
+            paramLabel = DataSetOption.SYNTAX,
+            description =
+                    "Give the tasks a read-only copy of a directory on shared storage, in $SURESTATE_DATA_NAME; may be repeated.")
+    private List<String> dataSets = List.of();
+
     /** Lists the values of {@code --output} that are not files. */
     static final class Formats implements Iterable<String> {
         @Override
@@ -84,6 +92,7 @@ final class ProcessOptions {
             String[] parts = input.split(":", 2);
             group.addInputsBuilder().setJob(parts[0]).setPath(parts.length == 2 ? parts[1] : "");
         }
+        dataSets.forEach(text -> group.addDataSets(DataSetOption.parse(text, submitter)));
         secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.

@@ -105,6 +105,13 @@ final class ResourceOptions {
     private Optional<String> cpuFrequency = Optional.empty();
 
     @Option(
+            names = "--storage",
+            paramLabel = "SIZE",
+            description =
+                    "Space per task on one local disk, in $SURESTATE_STORAGE_DIR where the operator has named disks.")
+    private Optional<String> storage = Optional.empty();
+
+    @Option(
             names = "--pooled-memory",
             paramLabel = "SIZE",
             description = "Memory per task from the fabric pool of its node.")
@@ -229,6 +236,7 @@ final class ResourceOptions {
         cpuFrequency.ifPresent(text -> group.getResourcesBuilder().setCpuFrequency(frequency(text)));
         expansionMemory.ifPresent(
                 text -> group.getResourcesBuilder().setExpansionMemoryBytes(bytes("--expansion-memory", text)));
+        storage.ifPresent(text -> group.getResourcesBuilder().setStorageBytes(bytes("--storage", text)));
         pooledMemory.ifPresent(
                 text -> group.getResourcesBuilder().setPooledMemoryBytes(bytes("--pooled-memory", text)));
         pooledStorage.ifPresent(

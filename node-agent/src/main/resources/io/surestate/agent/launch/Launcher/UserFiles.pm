@@ -11,24 +11,20 @@ use Sandbox;
 use Syscalls qw(call open_path path_of);
 use Checkpoints;
 
-sub attributes {
-    my ($path, $follow) = @_;
-    my @stat = $follow ? stat $path : lstat $path or die "$path: $!\n";
-    return "@stat[2, 7, 9]";
-}
+# A caller that walks a tree keeps a file open in one slot for each depth, with its place in the list of names.
+my (@held, @listed);
 
 sub list {
-    my ($path, $limit) = @_;
+    my ($path, $limit, $slot) = @_;
     opendir my $entries, $path or die "$path: $!\n";
+    $entries = $listed[$slot] //= $entries if defined $slot;
     my $names = '';
-    while ($limit > 0) {
+    while ($limit-- > 0) {
         undef $!;
         my $name = readdir $entries;
         die "$path: $!\n" if !defined $name && $!;
         last if !defined $name;
-        next if $name =~ /\A\.\.?\z/;
         $names .= "$name\0";
-        $limit--;
     }
     return $names;
 }
@@ -42,7 +38,10 @@ sub read_part {
 }
 
 my %OPERATIONS = (
-    attributes  => \&attributes,
+    attributes  => sub { my @stat = $_[1] ? stat $_[0] : lstat $_[0] or die "$_[0]: $!\n"; "@stat[2, 7, 9, 0, 1]" },
+    # Calls on the path that this returns reach the same file, whatever is renamed meanwhile.
+    hold        => sub { undef $listed[ $_[1] ]; path_of($held[ $_[1] ] = Sandbox::open_source($_[0])) },
+    'set-acl'   => sub { call(setxattr => "$_[0]", 'system.posix_acl_access', pack('H*', $_[1]), length($_[1]) / 2, 0) },
     list        => \&list,
     read        => \&read_part,
     'real-path' => sub { readlink path_of(my $handle = Sandbox::open_source(@_)) },

@@ -2,18 +2,22 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
+import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.cluster.backfill.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.DataSetNodes;
 import io.surestate.scheduler.cluster.claim.GrowthParts;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.preemption.PreemptionRights.Extent;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +34,8 @@ import java.util.stream.Stream;
  * that does not help. Growth has no right but the guarantee. Single use.
  */
 final class ClaimSearch {
+    private static final long COPY_MILLIS = 600_000;
+
     private final UsageTracker tracker;
     private final OpenNodes open;
     private final Claimant claimant;
@@ -81,6 +87,38 @@ final class ClaimSearch {
             }
         }
         return byClass || byPriority ? byAnyRight(plan, Extent.ALL, Optional.empty()) : Optional.empty();
+    }
+
+    /**
+     * Returns a preemption on the nodes that have the claimant's data sets, if there is one that is as close and as mild. It may do as
+     * much more harm as the copy would, for which the claimant is taken to idle {@link #COPY_MILLIS}.
+     */
+    Preemption nearData(PreemptionPlan plan, Preemption found, NodeSignals signals) {
+        if (claimant.kind() != Claimant.Kind.START
+                || !claimant.gang().isRigid()
+                || found.victims().gangs().isEmpty()) {
+            return found;
+        }
+        Set<String> holders = DataSetNodes.of(
+                tracker.state(),
+                signals,
+                DataSets.idsOf(claimant.job()),
+                claimant.gang().avoided().disfavored());
+        if (holders.isEmpty()
+                || found.placement().getPlacementsList().stream().allMatch(task -> holders.contains(task.getNode()))) {
+            return found;
+        }
+        PreemptionRights rights = found.rights();
+        VictimTrials trials = new VictimTrials(
+                plan, rights, open.forPreemptionBy(claimant.job(), rights.level()), claimant, Optional.of(holders));
+        Optional<Preemption> near = new VictimSearch(plan, rights, trials)
+                .among(plan.candidates(rights).stream()
+                        .filter(victim -> VictimTrials.isOn(victim, holders::contains))
+                        .toList());
+        searches += trials.searches();
+        double copyHarm = QuotaMeter.size(tracker.held(found.placement()).amounts()) * COPY_MILLIS;
+        return near.filter(other -> !other.victims().gangs().isEmpty() && other.isNearlyAsGoodAs(found, copyHarm))
+                .orElse(found);
     }
 
     /** Returns the nodes that a queued job without victims could reclaim, if minimum run times are all that is in its way. */

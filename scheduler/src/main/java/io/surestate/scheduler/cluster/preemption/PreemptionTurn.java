@@ -19,6 +19,7 @@ import io.surestate.scheduler.queue.QueueVisitor;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +41,7 @@ final class PreemptionTurn implements QueueVisitor {
     private static final long NODE_VISITS_MAX = 500_000;
 
     private final UsageTracker tracker;
+    private final NodeSignals signals;
     private final PendingJobs pending;
     private final FailedClaims failed;
     private final DeferredReclaims deferred;
@@ -64,6 +66,7 @@ final class PreemptionTurn implements QueueVisitor {
      */
     PreemptionTurn(
             OpenNodes open,
+            NodeSignals signals,
             PendingJobs pending,
             FailedClaims failed,
             DeferredReclaims deferred,
@@ -71,6 +74,7 @@ final class PreemptionTurn implements QueueVisitor {
             BiConsumer<String, Map<String, Integer>> blocked) {
         this.tracker = open.tracker();
         this.open = open;
+        this.signals = signals;
         this.pending = pending;
         this.failed = failed;
         this.deferred = deferred;
@@ -207,7 +211,8 @@ final class PreemptionTurn implements QueueVisitor {
             full = true;
             return Optional.empty();
         }
-        Optional<Preemption> found = search.find(begun).filter(wanted);
+        Optional<Preemption> found =
+                search.find(begun).filter(wanted).map(mildest -> search.nearData(begun, mildest, signals));
         searches += search.searches();
         blocked.accept(job.getUid(), found.isPresent() ? Collections.emptyMap() : search.shortfalls());
         if (found.isPresent() && begun.add(claimant, found.get())) {

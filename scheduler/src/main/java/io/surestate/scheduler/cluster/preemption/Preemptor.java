@@ -11,6 +11,7 @@ import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.List;
@@ -84,8 +85,8 @@ public final class Preemptor {
     }
 
     /** Makes room for the first of these gangs that lack tasks for a restart in place, or else for queued jobs. */
-    public Turn forStarts(OpenNodes open, List<JobEntry> restarting) {
-        PreemptionTurn turn = turn(open, failedStarts);
+    public Turn forStarts(OpenNodes open, NodeSignals signals, List<JobEntry> restarting) {
+        PreemptionTurn turn = turn(open, signals, failedStarts);
         for (JobEntry entry : restarting) {
             Job job = entry.job();
             List<Allocation> kept = List.copyOf(tracker.state().nominatedFor(job.getUid()));
@@ -107,8 +108,8 @@ public final class Preemptor {
     }
 
     /** Places or makes room for these tenants' queued jobs that are within a guarantee, also for those that no pass has tried. */
-    public Turn forGuaranteedStarts(OpenNodes open, Predicate<String> tenants) {
-        PreemptionTurn turn = turn(open, failedStarts);
+    public Turn forGuaranteedStarts(OpenNodes open, NodeSignals signals, Predicate<String> tenants) {
+        PreemptionTurn turn = turn(open, signals, failedStarts);
         turn.offerGuaranteedJobs(tenants);
         return new Turn(turn.finish(), failedStarts.isUnfinished());
     }
@@ -126,7 +127,7 @@ public final class Preemptor {
             return new Turn(List.of(), false);
         }
         OpenNodes nodes = open.get();
-        PreemptionTurn turn = turn(nodes, failedGrowth);
+        PreemptionTurn turn = turn(nodes, NodeSignals.NONE, failedGrowth);
         for (JobEntry entry : owed) {
             Job job = entry.job();
             if (turn.acceptsMore()) {
@@ -144,9 +145,10 @@ public final class Preemptor {
         return new Turn(turn.finish(), failedGrowth.isUnfinished());
     }
 
-    private PreemptionTurn turn(OpenNodes open, FailedClaims failed) {
+    private PreemptionTurn turn(OpenNodes open, NodeSignals signals, FailedClaims failed) {
         return new PreemptionTurn(
                 open,
+                signals,
                 pending,
                 failed,
                 deferred,

@@ -39,12 +39,24 @@ final class VictimTrials {
     private int searches;
 
     VictimTrials(PreemptionPlan plan, PreemptionRights rights, OpenNodes open, Claimant claimant) {
+        this(plan, rights, open, claimant, Optional.empty());
+    }
+
+    /** @param only names the nodes to which the claimant is to keep */
+    VictimTrials(
+            PreemptionPlan plan,
+            PreemptionRights rights,
+            OpenNodes open,
+            Claimant claimant,
+            Optional<Set<String>> only) {
         this.plan = plan;
         this.tracker = plan.tracker;
         this.rights = rights;
         this.open = open;
-        this.scope = rights.onGuaranteedDevices(open.scope(claimant));
-        this.usable = open.usable(claimant);
+        NodeScope permitted = rights.onGuaranteedDevices(open.scope(claimant));
+        Predicate<String> suitable = open.usable(claimant);
+        this.scope = only.map(permitted::within).orElse(permitted);
+        this.usable = only.map(nodes -> suitable.and(nodes::contains)).orElse(suitable);
         this.positions = plan.views.positionsOf(usable);
         this.claimant = claimant;
         this.missing = claimant.missing();

@@ -95,6 +95,7 @@ public final class JobAdmission {
         PoolNames.admit(spec);
         ChannelAdmission.admit(spec);
         spec.getGroupsBuilderList().forEach(StagingAdmission::admit);
+        spec.getGroupsBuilderList().forEach(DataSetAdmission::admit);
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.GetJobResponse;
@@ -94,12 +95,12 @@ class RegistryImagesTest {
         }
 
         void has(NodeImages.Builder images) {
+            heartbeat(Heartbeat.newBuilder().setImages(images));
+        }
+
+        void heartbeat(Heartbeat.Builder content) {
             hub.heartbeat(
-                    this,
-                    Heartbeat.newBuilder()
-                            .setTelemetry(Telemetry.getDefaultInstance())
-                            .setImages(images)
-                            .build());
+                    this, content.setTelemetry(Telemetry.getDefaultInstance()).build());
             server.settle();
         }
 
@@ -186,6 +187,31 @@ class RegistryImagesTest {
         agents.subList(0, 2).forEach(agent -> agent.has(NodeImages.newBuilder().addCached(COMPLETE)));
         submit(2, spec -> spec.getGroupsBuilder(0).getTopologyBuilder().setPack("rack"));
         assertThat(agents).extracting(agent -> agent.tasks.size()).containsExactly(0, 0, 1, 1);
+    }
+
+    private static void withDataSet(JobSpec.Builder spec) {
+        spec.getGroupsBuilder(0).addDataSetsBuilder().setName("w").setPath("/m").setVersion("1");
+    }
+
+    @Test
+    void aNodeAndTheSchedulerAgreeOnTheIdOfADataSet() {
+        Agent node = new Agent("n1", "r1", "0.8.0");
+        submit(1, RegistryImagesTest::withDataSet);
+        String id =
+                DataSets.idsOf(server.state().jobs().iterator().next().job()).get(0);
+
+        node.heartbeat(Heartbeat.newBuilder().addAllDataSets(DataSets.idsOf(node.tasks.get(0))));
+        assertThat(hub.telemetry().holdersOf(id)).containsExactly("n1");
+        node.heartbeat(Heartbeat.newBuilder());
+        assertThat(hub.telemetry().holdersOf(id)).isEmpty();
+    }
+
+    @Test
+    void anOlderAgentDoesNotStartATaskWithoutItsDataSet() {
+        Agent old = new Agent("n1", "r1", "0.7.0");
+        submit(1, RegistryImagesTest::withDataSet);
+        assertThat(String.join(" ", old.tasks.get(0).getGroup().getCommandList()))
+                .contains("exit 1", "dataSets: unknown to this node's agent (expected: version 0.8.0");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.surestate.api.v1.RolloutPolicy;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceWait;
+import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
@@ -83,6 +84,27 @@ class RolloutTest {
         at.pass(20);
         assertThat(at.versions()).containsExactly(2L, 2L);
         assertThat(at.fewestReady).isEqualTo(2);
+    }
+
+    @Test
+    void theStartupTimeoutBeginsAfterTheCopyOfADataSet() {
+        ServiceCluster at = new ServiceCluster(1);
+        at.cluster.startingNoTasks();
+        Service.Builder service = spec("broken", 1);
+        service.getTemplateBuilder()
+                .getGroupsBuilder(0)
+                .addDataSetsBuilder()
+                .setName("w")
+                .setPath("/m")
+                .setVersion("1");
+        at.apply(service);
+        at.pass(90);
+        at.cluster.report(at.cluster.tasks("chat-1"), report -> report.setState(TaskState.TASK_STATE_RUNNING));
+        at.pass(25);
+        assertThat(at.status().getLastFailure()).isEmpty();
+
+        at.pass(10);
+        assertThat(at.status().getLastFailure()).startsWith("replica chat-1: not ready within 30 s");
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.surestate.statemachine.job.change;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
@@ -111,9 +112,12 @@ public final class ReconcileJobsHandler {
 
     /** Whether a node is still preparing one of its first tasks, for no longer than it may. */
     private static boolean isStartingUp(StateTransaction txn, Job job) {
+        long millisMax = txn.hasLevel(FeatureLevels.DATA_SETS) && DataSets.areUsedBy(job.getSpec())
+                ? JobLimits.COPY_MILLIS_MAX
+                : JobLimits.START_UP_MILLIS_MAX;
         return txn.hasLevel(FeatureLevels.PROGRAM_TIME)
                 && job.getStatus().getRunStartedMillis() == 0
-                && txn.timestampMillis() - job.getStatus().getAllocatedMillis() < JobLimits.START_UP_MILLIS_MAX;
+                && txn.timestampMillis() - job.getStatus().getAllocatedMillis() < millisMax;
     }
 
     private void timeLimitReached(StateTransaction txn, Job job) {

@@ -172,6 +172,9 @@ final class DesiredTasks {
             // It waits, without its command or secrets, until the node is attested again or the task is moved away.
             return DesiredStateLimit.brief(task);
         }
+        if (task.getGroup().getDataSetsCount() > 0 && !AgentFeatures.copiesDataSets(entry.node())) {
+            return refusal(task, "dataSets", "0.8.0");
+        }
         Optional<String> field = AgentFeatures.usedBy(job.getSpec(), task.getGroup());
         if (field.isEmpty()) {
             return task;
@@ -182,12 +185,13 @@ final class DesiredTasks {
                         .addAllImages(ImageDigests.of(state, job, task.getGroup()))
                         .mergeFrom(startData.of(state, job, task.getGroup(), node.getName()))
                         .build()
-                : refusal(task, field.get());
+                : refusal(task, field.get(), "0.3.0");
     }
 
     /** An old agent can only be given a command that fails with the reason. */
-    private static DesiredTask refusal(DesiredTask task, String field) {
-        String reason = "surestate: " + field + ": unknown to this node's agent (expected: version 0.3.0 or newer)";
+    private static DesiredTask refusal(DesiredTask task, String field, String version) {
+        String reason =
+                "surestate: " + field + ": unknown to this node's agent (expected: version " + version + " or newer)";
         return task.toBuilder()
                 .setGroup(TaskGroup.newBuilder()
                         .setName(task.getGroup().getName())

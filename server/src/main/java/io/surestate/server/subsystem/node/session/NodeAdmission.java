@@ -11,8 +11,10 @@ import io.surestate.api.limits.FileLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SegmentLimits;
+import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.limits.StallLimits;
 import io.surestate.api.limits.StepLimits;
+import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -136,6 +138,8 @@ final class NodeAdmission {
             check("usage.total", usage.getTotal());
             range("usage.steps", usage.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
         }
+        range("dataSets", heartbeat.getDataSetsCount(), StagingLimits.COPIES_MAX);
+        heartbeat.getDataSetsList().forEach(id -> Problems.length("dataSets", id, DataSets.ID_CHARS));
         NodeImages images = heartbeat.getImages();
         range("images.cached", images.getCachedCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
         range("images.pulls", images.getPullsCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);

@@ -44,6 +44,7 @@ public final class TelemetryCache implements NodeSignals {
     /** By node; only of those that have any. */
     private final Map<String, List<StageWait>> waits = new ConcurrentHashMap<>();
 
+    private final DataSetHolders dataSets = new DataSetHolders();
     private final Uplinks uplinks = new Uplinks();
     private final QuietTasks quiet;
     private final ProbeResults probes;
@@ -64,6 +65,7 @@ public final class TelemetryCache implements NodeSignals {
             recordTelemetry(node, heartbeat.getTelemetry(), heartbeat.getUsageList());
             recordCaps(node, heartbeat.getCapsList());
             recordImages(node, heartbeat.getImages());
+            dataSets.replace(node, heartbeat.getDataSetsList());
             recordClock(node, heartbeat.getWallMillis(), wallMillis);
         }
     }
@@ -145,6 +147,11 @@ public final class TelemetryCache implements NodeSignals {
                 .isPresent();
     }
 
+    @Override
+    public Set<String> holdersOf(String dataSetId) {
+        return dataSets.of(dataSetId);
+    }
+
     /** What a task uses; empty = unknown, or not heard of lately. */
     public Optional<LiveUsage> usage(String node, String allocationId) {
         return Optional.ofNullable(byNode.get(node))
@@ -157,6 +164,7 @@ public final class TelemetryCache implements NodeSignals {
         severePressure.clear();
         pressed.clear();
         waits.clear();
+        dataSets.forget();
         quiet.forget();
         probes.forget();
     }
@@ -168,6 +176,7 @@ public final class TelemetryCache implements NodeSignals {
         severePressure.remove(node);
         quiet.forget(node);
         probes.forget(node);
+        dataSets.replace(node, List.of());
         waits.remove(node);
     }
 

@@ -1,0 +1,175 @@
+package io.surestate.agent;
+
+import static io.surestate.agent.AgentConfig.set;
+
+import io.surestate.agent.cache.DiskCache;
+import io.surestate.agent.dataset.DataSetCache;
+import io.surestate.agent.dataset.DataSetStage;
+import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.launch.Spawner;
+import io.surestate.agent.launch.TaskView;
+import io.surestate.agent.stage.TaskStage;
+import io.surestate.agent.storage.DiskDirectory;
+import io.surestate.agent.storage.DiskSizes;
+import io.surestate.agent.storage.LocalDisk;
+import io.surestate.agent.storage.ProjectQuotas;
+import io.surestate.agent.storage.StorageStage;
+import io.surestate.api.v1.NodeSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the local disks of a node and its cache of data sets. A disk that cannot be used is left out, and becomes a condition. */
+final class StorageAssembly {
+    private static final String CONDITION = "storage";
+    private static final Logger LOG = LoggerFactory.getLogger(StorageAssembly.class);
+    private static final Duration ROOM_PATIENCE = Duration.ofSeconds(30);
+
+    private final AgentContext agent;
+    private final StorageConfig config;
+    private final List<String> problems = new ArrayList<>();
+    private final Optional<Path> cacheDirectory;
+    private final DataSetCache cache;
+    private final List<LocalDisk> disks;
+    private final Optional<StorageStage> stage;
+
+    StorageAssembly(AgentContext agent) throws IOException {
+        this.agent = agent;
+        this.config = set(agent.config().storage());
+        Path launcher = agent.data("lib").resolve(Spawner.LAUNCHER).toAbsolutePath();
+        this.cacheDirectory = set(config.dataSetDir()).isEmpty()
+                ? Optional.of(agent.dataDir().path().toRealPath().resolve("datasets"))
+                : own(set(config.dataSetDir()), "datasets");
+        this.cache = new DataSetCache(
+                new DataSetCache.Settings(
+                        cacheDirectory.orElse(agent.data("datasets")), cacheBytes(), launcher, ROOM_PATIENCE),
+                agent.threads().commands());
+        this.disks = openDisks();
+        this.stage = Optional.of(new StorageStage(
+                        disks, agent.dataDir().tasks(), agent.threads().commands()))
+                .filter(any -> !set(config.disks()).isEmpty());
+    }
+
+    /** Several agents of one machine may name the same path. */
+    private Optional<Path> own(String parent, String purpose) {
+        try {
+            return Optional.of(DiskDirectory.create(
+                    Path.of(parent),
+                    "surestate-" + purpose + "-" + agent.config().nodeName()));
+        } catch (IOException failed) {
+            LOG.error("Disk not used: {}", failed.getMessage());
+            problems.add(String.valueOf(failed.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a directory that exists on the file system of the cache. */
+    private Optional<Path> cacheDisk() {
+        return cacheDirectory.map(Path::getParent);
+    }
+
+    private long cacheBytes() {
+        return cacheDisk()
+                .map(disk -> StorageConfig.bytes("dataSetCacheSize", config.dataSetCacheSize())
+                        .orElse((disk.toFile().getTotalSpace() / 2) >> 20 << 20))
+                .orElse(0L);
+    }
+
+    private List<LocalDisk> openDisks() throws IOException {
+        Map<String, Path> roots = new TreeMap<>();
+        List<DiskSizes.Request> requests = new ArrayList<>();
+        for (StorageConfig.Disk disk : set(config.disks())) {
+            Optional<Path> root = own(set(disk.path()), "tasks");
+            if (root.isPresent()) {
+                roots.put(set(disk.name()), root.get());
+                requests.add(new DiskSizes.Request(
+                        set(disk.name()),
+                        fileSystem(root.get()),
+                        availableBytes(root.get()),
+                        StorageConfig.bytes("disks.size", disk.size())));
+            }
+        }
+        Map<String, Long> sizes = DiskSizes.of(requests);
+        List<LocalDisk> opened = new ArrayList<>();
+        for (Map.Entry<String, Path> root : roots.entrySet()) {
+            Optional<ProjectQuotas> quotas = ProjectQuotas.of(root.getValue());
+            LOG.info(
+                    "Disk {} at {} has {} quotas",
+                    root.getKey(),
+                    root.getValue(),
+                    quotas.isPresent() ? "project" : "no");
+            opened.add(new LocalDisk(root.getKey(), root.getValue(), quotas, set(sizes.get(root.getKey()))));
+        }
+        return opened;
+    }
+
+    private static Object fileSystem(Path path) throws IOException {
+        return Files.getAttribute(path, "unix:dev");
+    }
+
+    /** The size does not depend on what is stored now, so that it is the same after each restart. */
+    private long availableBytes(Path root) throws IOException {
+        long total = root.toFile().getTotalSpace();
+        boolean hasCache =
+                cacheDisk().isPresent() && fileSystem(cacheDisk().get()).equals(fileSystem(root));
+        // ext4 keeps a twentieth for root.
+        return total - Math.max(total / 20, DiskCache.reserveBytes(total)) - (hasCache ? cacheBytes() : 0);
+    }
+
+    /** Returns the machine with the named disks in place of its block devices, if there are any. */
+    NodeSpec withDisks(NodeSpec machine) {
+        return stage.isEmpty()
+                ? machine
+                : machine.toBuilder()
+                        .clearStorage()
+                        .addAllStorage(disks.stream().map(LocalDisk::offer).toList())
+                        .build();
+    }
+
+    /** Returns the directories outside {@code dataDir} of which a task may see only its own part. */
+    List<Path> hidden() {
+        return Stream.concat(
+                        disks.stream().map(LocalDisk::root),
+                        cacheDirectory.filter(any -> !set(config.dataSetDir()).isEmpty()).stream())
+                .toList();
+    }
+
+    List<TaskStage> stages(DriverSettings settings) {
+        DataSetStage.Views views = task -> {
+            if (cacheDirectory.isEmpty()) {
+                throw new IOException("no disk for data sets: " + problems.get(0));
+            }
+            return TaskView.of(settings, task);
+        };
+        return Stream.concat(
+                        Stream.of(new DataSetStage(cache, views, agent.threads().commands())), stage.stream())
+                .toList();
+    }
+
+    void watchCondition(MonitoringAssembly node) {
+        if (!config.equals(StorageConfig.DEFAULT)) {
+            node.watch(
+                    CONDITION,
+                    () -> stage.map(StorageStage::problem)
+                            .filter(removal -> !removal.isEmpty())
+                            .orElse(String.join("; ", problems)));
+        }
+    }
+
+    long usedBytes(String allocationId) {
+        return stage.map(own -> own.usedBytes(allocationId)).orElse(0L);
+    }
+
+    List<String> dataSets() {
+        return cache.ids();
+    }
+}

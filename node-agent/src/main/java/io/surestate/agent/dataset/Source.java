@@ -1,0 +1,140 @@
+package io.surestate.agent.dataset;
+
+import io.surestate.agent.files.FileAccess;
+import io.surestate.agent.files.HeldFiles;
+import io.surestate.agent.host.Account;
+import io.surestate.agent.launch.TaskView;
+import io.surestate.manifest.Quantity;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Reads one data set with the rights of a task's account, and writes a copy that belongs to the agent, so that the task cannot change it.
+ * Only {@link #kill} is thread-safe, and any other call may never return.
+ */
+final class Source implements AutoCloseable {
+    /** The agent's heap is small, and several copies can be under way. */
+    private static final int READ_BYTES = 1 << 20;
+
+    private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("r--r--r--");
+    private static final Set<PosixFilePermission> RUNNABLE = PosixFilePermissions.fromString("r-xr-xr-x");
+
+    private final HeldFiles files;
+    private final TaskView view;
+    private final String path;
+
+    Source(Path launcher, TaskView view, String path) throws IOException {
+        this.files = new HeldFiles(launcher, view.account());
+        this.view = view;
+        this.path = path;
+    }
+
+    /** Throws unless the task could open the top of the data set. */
+    void check() throws IOException {
+        HeldFiles.Held top = files.open(path);
+        TreeWalk.requireOrdinary(top, view);
+        if (top.attributes().isDirectory()) {
+            var unused = files.nextNames(top);
+        } else {
+            var unused = files.read(top, 0, 0);
+        }
+    }
+
+    /** Reads the names and sizes of all files, and stops as soon as they are too large. */
+    TreeWalk.Summary measure(long bytesMax) throws IOException {
+        return TreeWalk.of(files, view, path, (entry, relative, bytes) -> {
+            if (bytes > bytesMax) {
+                throw new IOException("too large (expected: at most " + Quantity.formatBytes(bytesMax)
+                        + ", the storage.dataSetCacheSize of this node's agent)");
+            }
+        });
+    }
+
+    /**
+     * Writes the copy to {@code data} in an empty directory, which only the account can then pass.
+     *
+     * @param copied is told of each further number of bytes
+     */
+    void copyTo(Path home, TreeWalk.Summary measured, LongConsumer copied) throws IOException {
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx------"));
+        Path data = Files.createDirectory(home.resolve("data"));
+        TreeWalk.Summary written = TreeWalk.of(files, view, path, new TreeWalk.Visitor() {
+            @Override
+            public void visit(HeldFiles.Held entry, String relative, long bytes) throws IOException {
+                requireUnchanged(bytes <= measured.bytes());
+                if (entry.attributes().isDirectory()) {
+                    Files.createDirectories(data.resolve(relative));
+                } else {
+                    copyFile(entry, data.resolve(relative), copied);
+                }
+            }
+
+            @Override
+            public void leave(String relative) throws IOException {
+                Files.setPosixFilePermissions(data.resolve(relative), RUNNABLE);
+            }
+        });
+        Files.setPosixFilePermissions(data, RUNNABLE);
+        requireUnchanged(written.equals(measured)
+                && TreeWalk.of(files, view, path, (entry, relative, bytes) -> {})
+                        .equals(measured));
+        admit(home);
+    }
+
+    private void copyFile(HeldFiles.Held file, Path target, LongConsumer copied) throws IOException {
+        FileAccess.Attributes attributes = file.attributes();
+        try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
+            long offset = 0;
+            // Even an empty file is opened, since the account might be denied it.
+            do {
+                byte[] part = files.read(file, offset, (int) Math.min(READ_BYTES, attributes.size() - offset));
+                requireUnchanged(part.length > 0 || attributes.size() == 0);
+                out.write(part);
+                offset += part.length;
+                copied.accept(part.length);
+            } while (offset < attributes.size());
+        }
+        Files.setLastModifiedTime(target, FileTime.from(attributes.modifiedSeconds(), TimeUnit.SECONDS));
+        Files.setPosixFilePermissions(target, attributes.isExecutable() ? RUNNABLE : READABLE);
+    }
+
+    private static void requireUnchanged(boolean unchanged) throws IOException {
+        if (!unchanged) {
+            throw new IOException("changed during the copy (expected: files that nobody writes any more)");
+        }
+    }
+
+    /** The directory stays the agent's. Its owner could otherwise put a link in place of the copy, which root then mounts. */
+    private void admit(Path home) throws IOException {
+        long uid = view.account().map(Account::uid).orElse(0L);
+        try {
+            if (uid != 0) {
+                files.admitOnly(home, uid);
+            }
+        } catch (IOException failed) {
+            throw new IOException(
+                    "cannot be opened to its account: " + failed.getMessage()
+                            + " (expected: storage.dataSetDir on a file system with POSIX access control lists)",
+                    failed);
+        }
+    }
+
+    /** Ends the call that is under way. */
+    void kill() {
+        files.kill();
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,115 @@
+package io.surestate.agent.files;
+
+import io.surestate.agent.host.Account;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads a tree with an account's rights, in a helper process of its own. It holds one file open for each depth, so what the caller has
+ * checked of a file stays true although its owner may rename it. Only {@link #kill} is thread-safe, and any other call may never return.
+ */
+public final class HeldFiles implements AutoCloseable {
+    private static final int NAMES_PER_CALL = 256;
+
+    private final FileHelper helper;
+    private final String ids;
+
+    /**
+     * Describes a file or directory that is open until another one is opened at its depth.
+     *
+     * @param path is the one by which the caller has come to it
+     * @param handle is its path for the helper
+     * @param real is its path without links
+     * @param identity is equal for the same file
+     */
+    public record Held(
+            String path, int depth, String handle, String real, FileAccess.Attributes attributes, String identity) {}
+
+    /** Takes the path of {@code launcher.pl}, and no account for the agent's own rights. */
+    public HeldFiles(Path launcher, Optional<Account> account) throws IOException {
+        this.helper = new FileHelper(launcher, Map.of());
+        this.ids = account.map(Account::ids).orElse("");
+    }
+
+    /** Opens the top of a tree, and follows links. */
+    public Held open(String path) throws IOException {
+        return open(path, path, 0);
+    }
+
+    /** Opens an entry of a directory, and follows links. */
+    public Held open(Held directory, String name) throws IOException {
+        return open(directory.path() + "/" + name, directory.handle() + "/" + name, directory.depth() + 1);
+    }
+
+    private Held open(String path, String place, int depth) throws IOException {
+        String handle = text(path, "hold", place, depth);
+        String[] stat = text(path, "attributes", handle, 1).split(" ", 4);
+        FileAccess.Attributes attributes =
+                new FileAccess.Attributes(Integer.parseInt(stat[0]), Long.parseLong(stat[1]), Long.parseLong(stat[2]));
+        String real = text(path, "read-link", handle);
+        // A link into /proc can lead to the mounts of another process, where the same path means another file.
+        if (!text(path, "attributes", real, 0).endsWith(" " + stat[3])) {
+            throw new IOException(
+                    path + ": replaced, or among the mounts of another process (expected: a file of the node)");
+        }
+        return new Held(path, depth, handle, real, attributes, stat[3]);
+    }
+
+    /** Returns further names of a directory, and none after the last. The dot needs the right to enter it. */
+    public List<String> nextNames(Held directory) throws IOException {
+        return UserFiles.names(
+                        text(directory.path(), "list", directory.handle() + "/.", NAMES_PER_CALL, directory.depth()))
+                .toList();
+    }
+
+    /** Returns at most so many bytes of a file, and none at its end. */
+    public byte[] read(Held file, long offset, int length) throws IOException {
+        return call(file.path(), "read", file.handle(), offset, length);
+    }
+
+    /**
+     * Lets only the owner and one further account through a directory, by an access control list. It uses the agent's rights. Source:
+     * linux/posix_acl_xattr.h.
+     */
+    public void admitOnly(Path directory, long uid) throws IOException {
+        // Each entry has a tag, permissions and an id. The tags are the owner, a user, the group, the mask and others.
+        String list = "02000000" + "0100070000000000" + "02000100%08x".formatted(Integer.reverseBytes((int) uid))
+                + "0400000000000000" + "1000010000000000" + "2000000000000000";
+        var unused =
+                helper.call(List.of("", "set-acl", directory.toString(), list)).result();
+    }
+
+    private String text(String path, String operation, String place, long... arguments) throws IOException {
+        return new String(call(path, operation, place, arguments), StandardCharsets.UTF_8);
+    }
+
+    /** A failure names the caller's path instead of the handle. */
+    private byte[] call(String path, String operation, String place, long... arguments) throws IOException {
+        FileHelper.Reply reply = helper.call(Stream.concat(
+                        Stream.of(ids, operation, place),
+                        LongStream.of(arguments).mapToObj(Long::toString))
+                .toList());
+        try {
+            return reply.result();
+        } catch (IOException failed) {
+            throw new IOException(
+                    path + ": " + String.valueOf(failed.getMessage()).replaceFirst("(?s).*: ", ""), failed);
+        }
+    }
+
+    /** Ends the call that is under way, and all later ones. */
+    public void kill() {
+        helper.kill();
+    }
+
+    @Override
+    public void close() {
+        helper.close();
+    }
+}

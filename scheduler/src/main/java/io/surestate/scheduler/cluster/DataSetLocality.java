@@ -1,0 +1,64 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.task.DataSets;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.claim.DataSetNodes;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the nodes to try first because they have all of a job's data sets. A gang starts when its last node is ready, so it gains nothing
+ * unless each of its nodes has them. An instance serves one pass.
+ */
+final class DataSetLocality {
+    private static final int OUTER_DOMAINS_TRIED_MAX = 3;
+
+    private final ClusterState state;
+    private final NodeSignals signals;
+    private final Map<Request, List<NodeScope>> scopes = new LinkedHashMap<>();
+
+    private record Request(NodeScope scope, List<String> ids, boolean single, List<String> avoided) {}
+
+    DataSetLocality(ClusterState state, NodeSignals signals) {
+        this.state = state;
+        this.signals = signals;
+    }
+
+    /**
+     * Returns the parts of the scope that have the data sets, best first. Each lies within the same outer domains, and the caller
+     * compares the number of innermost ones.
+     *
+     * @param avoided are the nodes on which the job has failed
+     */
+    List<NodeScope> preferred(Job job, NodeScope scope, List<String> avoided) {
+        return DataSets.areUsedBy(job.getSpec())
+                ? scopes.computeIfAbsent(
+                        new Request(scope, DataSets.idsOf(job), GroupSize.places(job.getSpec()) == 1, avoided),
+                        this::find)
+                : List.of();
+    }
+
+    private List<NodeScope> find(Request request) {
+        Map<List<Domain>, Set<String>> byOuterDomains = new LinkedHashMap<>();
+        for (String node : DataSetNodes.of(state, signals, request.ids(), request.avoided())) {
+            List<Domain> domains =
+                    state.node(node).orElseThrow().node().getSpec().getDomainsList();
+            List<Domain> outer = domains.subList(0, request.single() ? 0 : Math.max(0, domains.size() - 1));
+            byOuterDomains.computeIfAbsent(outer, first -> new TreeSet<>()).add(node);
+        }
+        return byOuterDomains.values().stream()
+                .sorted(Comparator.comparingInt(nodes -> -nodes.size()))
+                .limit(OUTER_DOMAINS_TRIED_MAX)
+                .map(request.scope()::within)
+                .toList();
+    }
+}

@@ -1,0 +1,39 @@
+package io.surestate.slurm.batch;
+
+import io.surestate.api.v1.DataSet;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.command.input.Submitter;
+import io.surestate.command.input.Values;
+import io.surestate.slurm.options.JobOption;
+import io.surestate.slurm.options.SlurmOptions;
+
+/** Reads {@code --data-set}, which {@code ssctl} and {@code sbatch} share. */
+public final class DataSetOption {
+    public static final String SYNTAX = "NAME=PATH@VERSION";
+
+    private DataSetOption() {}
+
+    /** A relative path starts at the submitter's directory. The path may contain both signs, and the version may contain {@code =}. */
+    public static DataSet parse(String text, Submitter submitter) {
+        int equals = text.indexOf('=');
+        int at = text.lastIndexOf('@');
+        if (equals < 1 || at <= equals + 1 || at == text.length() - 1) {
+            throw Values.bad("--data-set", text, SYNTAX + ", such as weights=/models/llama@v3");
+        }
+        return DataSet.newBuilder()
+                .setName(text.substring(0, equals))
+                .setPath(submitter.absolute(text.substring(equals + 1, at)))
+                .setVersion(text.substring(at + 1))
+                .build();
+    }
+
+    /** An option of Slurm's commands counts once, so it takes a list with commas. */
+    static void applyTo(
+            TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+        options.get(JobOption.DATA_SET).filter(text -> !text.isEmpty()).ifPresent(text -> {
+            MissingLevel.of(cluster, TaskGroup.getDescriptor(), TaskGroup.DATA_SETS_FIELD_NUMBER)
+                    .ifPresent(level -> options.refuse(JobOption.DATA_SET, "a cluster at feature level " + level));
+            Values.list(text).forEach(item -> group.addDataSets(parse(item, submitter)));
+        });
+    }
+}
