@@ -25,6 +25,7 @@ import io.surestate.bench.replay.StartAccuracy;
 import io.surestate.bench.scale.IdleCost;
 import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
+import io.surestate.bench.service.DataSetReplay;
 import io.surestate.bench.service.ServiceReplay;
 import io.surestate.bench.state.PlanApplyBench;
 import io.surestate.bench.supernode.MaintenanceBench;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Spec;
             ColdStart.class,
             Compare.class,
             CrashRestartTime.class,
+            DataSetReplay.class,
             Faults.class,
             ForecastCost.class,
             HistoryQueries.class,
