@@ -46,7 +46,7 @@ install_build() {
   configure_agent ""
 }
 
-# configure_agent YAML: restarts the agent with these keys added to its "drivers".
+# configure_agent YAML: restarts the agent with these keys added to its "drivers", and those of $storage in that section.
 configure_agent() {
   cat >"$shared/surestate-agent.yaml" <<YAML
 clusterId: lab
@@ -58,6 +58,7 @@ hooks:
   repair: {program: /usr/local/sbin/lab-repair, reboots: true}
   attach: {program: $volume_hook}
   detach: {program: $volume_hook}
+storage: {${storage:-}}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.
   echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"

@@ -9,7 +9,7 @@ command_port=7399
 require_packages() {
   local package missing=()
   for package in qemu-system-x86 busybox-static cpio e2fsprogs kmod iproute2 systemd ibverbs-providers ibverbs-utils runc skopeo catatonit umoci curl \
-    nvme-cli nftables openssh-client jq python3; do
+    nvme-cli xfsprogs nftables openssh-client jq python3; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null) == installed ]] || missing+=("$package")
   done
   ((${#missing[@]} == 0)) || die "missing (Debian 12): apt-get install --no-install-recommends ${missing[*]}"
