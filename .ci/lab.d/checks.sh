@@ -42,9 +42,9 @@ network_use_is() {
 check_rdma_traffic() {
   await 120 network_use_is '== 0'
   client env ITERATIONS=100000000 BYTES=16384 sbatch --job-name "$job" --output job.out "$parts/jobs/pingpong.sh"
-  trap 'client ssctl job cancel "$job"' EXIT
+  trap 'client scancel --name "$job"' EXIT
   await 300 network_use_is '> 0' || { cat job.out && false; }
-  client ssctl job cancel "$job"
+  client scancel --name "$job"
   trap - EXIT
   await 300 network_use_is '== 0'
 }
