@@ -294,7 +294,7 @@ spec:
                     properties:
                       name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
                       path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
-                      version: {description: "Any text of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                      version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
                 data_sets:
                   description: "This is another spelling of dataSets."
                   type: array
@@ -557,7 +557,7 @@ spec:
                           properties:
                             name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
                             path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
-                            version: {description: "Any text of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                            version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
                       data_sets:
                         description: "This is another spelling of dataSets."
                         type: array

@@ -94,7 +94,8 @@ final class StorageAssembly {
                 requests.add(new DiskSizes.Request(
                         set(disk.name()),
                         fileSystem(root.get()),
-                        availableBytes(root.get()),
+                        usableBytes(root.get()),
+                        hasCache(root.get()) ? cacheBytes() : 0,
                         StorageConfig.bytes("disks.size", disk.size())));
             }
         }
@@ -117,12 +118,14 @@ final class StorageAssembly {
     }
 
     /** The size does not depend on what is stored now, so that it is the same after each restart. */
-    private long availableBytes(Path root) throws IOException {
+    private static long usableBytes(Path root) {
         long total = root.toFile().getTotalSpace();
-        boolean hasCache =
-                cacheDisk().isPresent() && fileSystem(cacheDisk().get()).equals(fileSystem(root));
         // ext4 keeps a twentieth for root.
-        return total - Math.max(total / 20, DiskCache.reserveBytes(total)) - (hasCache ? cacheBytes() : 0);
+        return total - Math.max(total / 20, DiskCache.reserveBytes(total));
+    }
+
+    private boolean hasCache(Path root) throws IOException {
+        return cacheDisk().isPresent() && fileSystem(cacheDisk().get()).equals(fileSystem(root));
     }
 
     /** Returns the machine with the named disks in place of its block devices, if there are any. */

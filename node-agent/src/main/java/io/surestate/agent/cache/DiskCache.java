@@ -1,6 +1,7 @@
 package io.surestate.agent.cache;
 
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.telemetry.InodeCheck;
 import io.surestate.daemon.Program;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ public final class DiskCache {
     private static final int RESERVE_DIVISOR = 20;
     private static final long RESERVE_BYTES_MIN = 32L << 20;
     private static final long RESERVE_BYTES_MAX = 10L << 30;
+    private static final long RESERVE_INODES = 256;
     private static final String SIZE = "size";
     private static final String INCOMPLETE = ".new";
 
@@ -139,6 +142,18 @@ public final class DiskCache {
         long unneededBytes = sum(sizes, isNeeded.negate());
         return fits(sum(sizes, name -> true) - unneededBytes + comingBytes, unwrittenBytes - unneededBytes)
                 && evict(sizes, comingBytes, unwrittenBytes);
+    }
+
+    /** Evicts entries until the disk has inodes for so many files, and returns whether it has. */
+    public boolean makeInodes(long files) throws IOException {
+        Iterator<Path> homes = entries(policy.names()).iterator();
+        while (new InodeCheck(directory).free() < files + RESERVE_INODES) {
+            if (!homes.hasNext()) {
+                return false;
+            }
+            var unused = remove(String.valueOf(homes.next().getFileName()));
+        }
+        return true;
     }
 
     private boolean evict(Map<String, Long> sizes, long comingBytes, long unwrittenBytes) throws IOException {

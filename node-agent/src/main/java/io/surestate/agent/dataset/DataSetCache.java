@@ -5,8 +5,10 @@ import io.surestate.agent.launch.TaskView;
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.task.DataSets;
+import io.surestate.api.v1.DataSet;
 import io.surestate.manifest.Quantity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -102,7 +104,7 @@ public final class DataSetCache {
     }
 
     /** Joins or begins the copy of a data set that is pinned. If the node has that copy, it is complete soon. */
-    synchronized Copy obtain(String id, TaskView view, String source) throws IOException {
+    synchronized Copy obtain(String id, TaskView view, DataSet source) throws IOException {
         if (!pins.containsKey(id)) {
             throw new IOException("the task was stopped");
         }
@@ -129,14 +131,25 @@ public final class DataSetCache {
         return copy;
     }
 
-    private Path make(String name, Copy copy, TaskView view, String source) throws IOException {
-        try (Source reader = new Source(settings.launcher(), view, source)) {
+    private Path make(String name, Copy copy, TaskView view, DataSet source) throws IOException {
+        try (Source reader = new Source(settings.launcher(), view, source.getPath())) {
             var unused = copy.cancelled.thenRun(reader::kill);
             TreeWalk.Summary measured = reader.measure(settings.bytesMax());
-            awaitRoom(name, copy, measured.bytes());
-            Path home = disk.add(name, fresh -> reader.copyTo(fresh, measured, copy.copiedBytes::addAndGet));
-            LOG.info("Data set copied: {} source={} bytes={}", name, Names.shown(source), measured.bytes());
+            awaitRoom(name, copy, measured);
+            Path home = disk.add(name, fresh -> {
+                reader.copyTo(fresh, measured, copy.copiedBytes::addAndGet);
+                // This tells the operator what a directory holds.
+                Files.writeString(fresh.resolve("source"), source.getPath() + "@" + source.getVersion() + "\n");
+            });
+            LOG.info("Data set copied: {} source={} bytes={}", name, Names.shown(source.getPath()), measured.bytes());
             return home;
+        } catch (IOException failed) {
+            throw String.valueOf(failed.getMessage()).endsWith("No space left on device")
+                    ? new IOException(
+                            "the disk of " + settings.directory()
+                                    + " has filled up during the copy (expected: free space and inodes)",
+                            failed)
+                    : failed;
         } finally {
             synchronized (reservations) {
                 reservations.remove(copy);
@@ -144,12 +157,12 @@ public final class DataSetCache {
         }
     }
 
-    private void awaitRoom(String name, Copy copy, long bytes) throws IOException {
-        for (long waited = 0; !reserve(name, copy, bytes); waited += ROOM_POLL_MILLIS) {
+    private void awaitRoom(String name, Copy copy, TreeWalk.Summary size) throws IOException {
+        for (long waited = 0; !reserve(name, copy, size.bytes(), size.entries()); waited += ROOM_POLL_MILLIS) {
             copy.lacksRoom = true;
             if (waited >= settings.patience().toMillis() || copy.cancelled.isDone()) {
-                throw new IOException("no room for its " + Copy.about(bytes)
-                        + " beside the data sets in use (expected: free space in "
+                throw new IOException("no room for its " + Copy.about(size.bytes()) + " and " + size.entries()
+                        + " files beside the data sets in use (expected: free space and inodes in "
                         + settings.directory() + ", within the storage.dataSetCacheSize of "
                         + Quantity.formatBytes(settings.bytesMax()) + ")");
             }
@@ -158,14 +171,14 @@ public final class DataSetCache {
         copy.lacksRoom = false;
     }
 
-    private boolean reserve(String name, Copy copy, long bytes) throws IOException {
+    private boolean reserve(String name, Copy copy, long bytes, long files) throws IOException {
         synchronized (reservations) {
             Map<String, Long> coming = new HashMap<>(Map.of(name, bytes));
             reservations.forEach((other, its) -> coming.merge(its, other.reservedBytes, Long::sum));
             long unwritten = reservations.keySet().stream()
                     .mapToLong(Copy::unwrittenBytes)
                     .sum();
-            if (!disk.makeRoom(coming, unwritten + bytes)) {
+            if (!disk.makeRoom(coming, unwritten + bytes) || !disk.makeInodes(files)) {
                 return false;
             }
             copy.reservedBytes = bytes;

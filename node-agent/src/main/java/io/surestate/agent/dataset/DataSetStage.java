@@ -158,7 +158,7 @@ public final class DataSetStage implements TaskStage {
             } catch (IOException denied) {
                 throw new IOException(prefix(dataSet) + denied.getMessage(), denied);
             }
-            copies.add(cache.obtain(need.ids().get(copies.size()), view, dataSet.getPath()));
+            copies.add(cache.obtain(need.ids().get(copies.size()), view, dataSet));
         }
         return copies;
     }

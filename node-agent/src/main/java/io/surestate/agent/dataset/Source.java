@@ -6,6 +6,7 @@ import io.surestate.agent.host.Account;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.manifest.Quantity;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -27,6 +29,11 @@ final class Source implements AutoCloseable {
 
     private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("r--r--r--");
     private static final Set<PosixFilePermission> RUNNABLE = PosixFilePermissions.fromString("r-xr-xr-x");
+
+    /** The clock of a file server may be behind by so much. */
+    private static final long SKEW_SECONDS_MAX = 600;
+
+    private static final long TICK_MILLIS = 1_100;
 
     private final HeldFiles files;
     private final TaskView view;
@@ -51,6 +58,9 @@ final class Source implements AutoCloseable {
 
     /** Reads the names and sizes of all files, and stops as soon as they are too large. */
     TreeWalk.Summary measure(long bytesMax) throws IOException {
+        if (bytesMax == 0) {
+            throw new IOException("refused by this node (expected: an agent whose storage.dataSetCacheSize is not 0)");
+        }
         return TreeWalk.of(files, view, path, (entry, relative, bytes) -> {
             if (bytes > bytesMax) {
                 throw new IOException("too large (expected: at most " + Quantity.formatBytes(bytesMax)
@@ -65,6 +75,7 @@ final class Source implements AutoCloseable {
      * @param copied is told of each further number of bytes
      */
     void copyTo(Path home, TreeWalk.Summary measured, LongConsumer copied) throws IOException {
+        awaitNextSecond(measured);
         Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx------"));
         Path data = Files.createDirectory(home.resolve("data"));
         TreeWalk.Summary written = TreeWalk.of(files, view, path, new TreeWalk.Visitor() {
@@ -88,6 +99,18 @@ final class Source implements AutoCloseable {
                 && TreeWalk.of(files, view, path, (entry, relative, bytes) -> {})
                         .equals(measured));
         admit(home);
+    }
+
+    /** Times of change have whole seconds, so a write shows only if it comes in a later second than the one before the measurement. */
+    private static void awaitNextSecond(TreeWalk.Summary measured) throws IOException {
+        try {
+            if (measured.newestSeconds() > Instant.now().getEpochSecond() - SKEW_SECONDS_MAX) {
+                TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the agent is stopping");
+        }
     }
 
     private void copyFile(HeldFiles.Held file, Path target, LongConsumer copied) throws IOException {

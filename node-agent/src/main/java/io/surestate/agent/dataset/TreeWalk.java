@@ -20,6 +20,7 @@ final class TreeWalk {
     private long bytes;
     private long entries;
     private long stamps;
+    private long newestSeconds;
 
     /** Sees each entry, with its path below the top. A directory comes before its entries. */
     interface Visitor {
@@ -33,8 +34,9 @@ final class TreeWalk {
      *
      * @param bytes is the space that a copy takes
      * @param stamps adds up the sizes and the times of change of its files
+     * @param newestSeconds is the latest of those times
      */
-    record Summary(long bytes, long entries, long stamps) {}
+    record Summary(long bytes, long entries, long stamps, long newestSeconds) {}
 
     private TreeWalk(HeldFiles files, TaskView view, Visitor visitor) {
         this.files = files;
@@ -47,7 +49,7 @@ final class TreeWalk {
         TreeWalk walk = new TreeWalk(files, view, visitor);
         HeldFiles.Held top = files.open(source);
         walk.visit(top, top.attributes().isDirectory() ? "" : source.substring(source.lastIndexOf('/') + 1));
-        return new Summary(walk.bytes, walk.entries, walk.stamps);
+        return new Summary(walk.bytes, walk.entries, walk.stamps, walk.newestSeconds);
     }
 
     /** Throws unless a task could see the entry, and it is a file or a directory. */
@@ -75,6 +77,7 @@ final class TreeWalk {
             // A sparse file can claim nearly any size.
             bytes += (Math.min(attributes.size(), Long.MAX_VALUE / 4) + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
             stamps += attributes.size() + attributes.modifiedSeconds();
+            newestSeconds = Math.max(newestSeconds, attributes.modifiedSeconds());
             visitor.visit(entry, relative, bytes);
         }
     }

@@ -44,7 +44,16 @@ public final class HeldFiles implements AutoCloseable {
 
     /** Opens an entry of a directory, and follows links. */
     public Held open(Held directory, String name) throws IOException {
-        return open(directory.path() + "/" + name, directory.handle() + "/" + name, directory.depth() + 1);
+        try {
+            return open(directory.path() + "/" + name, directory.handle() + "/" + name, directory.depth() + 1);
+        } catch (IOException failed) {
+            throw String.valueOf(failed.getMessage()).endsWith(": No such file or directory")
+                    ? new IOException(
+                            failed.getMessage()
+                                    + " (expected: no link that leads nowhere, and no file removed meanwhile)",
+                            failed)
+                    : failed;
+        }
     }
 
     private Held open(String path, String place, int depth) throws IOException {

@@ -15,10 +15,11 @@ public final class DiskSizes {
      * Describes one disk.
      *
      * @param fileSystem is equal for the disks of one file system
-     * @param availableBytes is what all disks of that file system may offer together
+     * @param usableBytes is the size of that file system without its reserve
+     * @param cacheBytes is what the cache of data sets may take of it
      * @param stated is the operator's size
      */
-    public record Request(String name, Object fileSystem, long availableBytes, OptionalLong stated) {}
+    public record Request(String name, Object fileSystem, long usableBytes, long cacheBytes, OptionalLong stated) {}
 
     /**
      * Returns the size of each disk by its name. Those without a stated size share equally what the others leave.
@@ -30,7 +31,7 @@ public final class DiskSizes {
         for (List<Request> together : disks.stream()
                 .collect(Collectors.groupingBy(Request::fileSystem))
                 .values()) {
-            long available = together.get(0).availableBytes();
+            long available = together.get(0).usableBytes() - together.get(0).cacheBytes();
             long left = available;
             for (Request disk : together) {
                 left = Math.max(-1, left - disk.stated().orElse(0));
@@ -42,7 +43,12 @@ public final class DiskSizes {
                 throw new IllegalStateException("storage.disks: "
                         + together.stream().map(Request::name).collect(Collectors.joining(", "))
                         + " (expected: sizes of at most " + Quantity.formatBytes(Math.max(0, available) >> 20 << 20)
-                        + " together, which their file system has beside its reserve and storage.dataSetCacheSize)");
+                        + " together, which their file system has beside its reserve"
+                        + (together.get(0).cacheBytes() == 0
+                                ? ""
+                                : " and the storage.dataSetCacheSize of "
+                                        + Quantity.formatBytes(together.get(0).cacheBytes()))
+                        + ")");
             }
             together.forEach(disk -> sizes.put(disk.name(), disk.stated().orElse(each)));
         }

@@ -20,16 +20,20 @@ public record InodeCheck(Path directory, Program stat) {
 
     /** Returns a stable description of the problem, or the empty string. */
     public String shortage() {
-        return stat.run(List.of("-f", "-c", "%c %d", "--", directory.toString())) instanceof Program.Output counts
-                        && isShort(counts.text())
+        return free() < FREE_MIN
                 ? directory + ": fewer than " + FREE_MIN
                         + " inodes are free (expected: more; without them no task can start)"
                 : "";
     }
 
-    /** A file system without a fixed number of inodes, such as Btrfs, reports a total of 0. */
-    private static boolean isShort(String totalAndFree) {
-        Matcher counts = COUNTS.matcher(totalAndFree);
-        return counts.matches() && Long.parseLong(counts.group(1)) > 0 && Long.parseLong(counts.group(2)) < FREE_MIN;
+    /** Returns the largest number if it is unknown. A file system without a fixed number, such as Btrfs, reports a total of 0. */
+    public long free() {
+        Matcher counts = COUNTS.matcher(
+                stat.run(List.of("-f", "-c", "%c %d", "--", directory.toString())) instanceof Program.Output printed
+                        ? printed.text()
+                        : "");
+        return counts.matches() && Long.parseLong(counts.group(1)) > 0
+                ? Long.parseLong(counts.group(2))
+                : Long.MAX_VALUE;
     }
 }

@@ -9,9 +9,12 @@ import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.LauncherScripts;
 import io.surestate.agent.launch.TaskView;
+import io.surestate.api.v1.DataSet;
 import io.surestate.daemon.Program;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +56,7 @@ class DataSetCacheTest {
                 echo config >model/config.json; echo weights >blobs/1; ln -s ../../blobs/1 model/sub/weights
                 echo 'echo runs' >'model/a b'; chmod 6755 'model/a b'; echo secret >hidden/key; echo own >hidden/own/file
                 for name in a b c; do mkdir $name; head -c 2M /dev/zero >$name/file; done
+                find model blobs hidden a b c -type f -exec touch -d '1 hour ago' {} +
                 """);
     }
 
@@ -85,10 +89,11 @@ class DataSetCacheTest {
     /** Returns the copy, which stays in use. */
     private Path use(String source) throws IOException {
         cache.pin(id(source));
-        return cache.obtain(id(source), view, root.resolve(source).toString())
-                .home
-                .join()
-                .resolve("data");
+        DataSet dataSet = DataSet.newBuilder()
+                .setPath(root.resolve(source).toString())
+                .setVersion("1")
+                .build();
+        return cache.obtain(id(source), view, dataSet).home.join().resolve("data");
     }
 
     @Test
@@ -107,6 +112,7 @@ class DataSetCacheTest {
                         "f 555 ./a b",
                         "weights");
         assertThat(cache.ids()).containsExactly(id("model"));
+        assertThat(copy.resolveSibling("source")).hasContent(root + "/model@1");
     }
 
     @Test
@@ -138,7 +144,7 @@ class DataSetCacheTest {
     @CsvSource(delimiter = '|', textBlock = """
                     chmod 0 blobs/1                    | model/sub/weights: Permission denied
                     chmod 444 model/sub                | model/sub: Permission denied
-                    rm blobs/1                         | model/sub/weights: No such file
+                    rm blobs/1                         | weights: No such file or directory (expected: no link
                     ln -s ../hidden/key model/key      | model/key: hidden from tasks
                     ln -s /proc/self/environ model/env | model/env: hidden from tasks
                     touch "model/$(printf '\\351')"     | model: has a name in another encoding
@@ -191,6 +197,31 @@ class DataSetCacheTest {
             assertThatThrownBy(() -> source.copyTo(root.resolve("cache"), measured, copied -> {}))
                     .hasMessageContaining("changed during the copy");
         }
+    }
+
+    @Test
+    void aFileThatIsOverwrittenWithinTheSecondOfItsMeasurementIsRefused() throws IOException {
+        Path file = root.resolve("a/file");
+        Files.write(file, new byte[] {1}, StandardOpenOption.WRITE);
+        try (Source source = new Source(launcher, view, file.toString())) {
+            TreeWalk.Summary measured = source.measure(5 << 20);
+
+            assertThatThrownBy(() -> source.copyTo(
+                            root.resolve("cache"), measured, copied -> shell("echo 2 | dd of=a/file conv=notrunc")))
+                    .hasMessageContaining("changed during the copy");
+        }
+    }
+
+    @Test
+    void aDiskWithoutInodesEvictsUnusedCopiesToo() throws IOException {
+        assumeTrue(ROOT, "only root can mount");
+        shell("mount -t tmpfs -o nr_inodes=700 tmpfs cache; touch $(seq -f a/%g 300) $(seq -f b/%g 300)");
+        Path first = use("a");
+        assertThatThrownBy(() -> use("b")).hasMessageContaining("302 files");
+        cache.release(id("a"));
+
+        assertThat(use("b")).isDirectory();
+        assertThat(first).doesNotExist();
     }
 
     @Test

@@ -13,7 +13,7 @@ class DiskSizesTest {
 
     private static DiskSizes.Request disk(String name, int fileSystem, long... stated) {
         return new DiskSizes.Request(
-                name, fileSystem, 10 * GI, LongStream.of(stated).findFirst());
+                name, fileSystem, 13 * GI, 3 * GI, LongStream.of(stated).findFirst());
     }
 
     @Test
@@ -28,7 +28,8 @@ class DiskSizesTest {
                 List.of(disk("a", 1, 6 * GI), disk("b", 1, 6 * GI)),
                 List.of(disk("a", 1, 10 * GI), disk("b", 1)),
                 List.of(disk("a", 1, Long.MAX_VALUE), disk("b", 1, Long.MAX_VALUE)))) {
-            assertThatThrownBy(() -> DiskSizes.of(disks)).hasMessageContainingAll("a, b", "at most 10Gi");
+            assertThatThrownBy(() -> DiskSizes.of(disks))
+                    .hasMessageContainingAll("a, b", "at most 10Gi", "dataSetCacheSize of 3Gi");
         }
     }
 }

@@ -93,8 +93,11 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
                         .build();
         boolean runs = ReadyReplicas.runs(state, entry);
         Optional<ProbeResult> result = runs ? signals.probe(task.getNode(), task.getAllocationId()) : Optional.empty();
-        Replica now = probed(before, runs, result, nowMillis)
-                .setNode(task.getNode())
+        Replica.Builder probed = probed(before, runs, result, nowMillis);
+        if (probed.getState() == ReplicaState.REPLICA_STATE_STARTING && mayBeCopying(entry)) {
+            probed.setMessage("its nodes may be copying its data sets; ssctl get job " + job.getName() + " shows that");
+        }
+        Replica now = probed.setNode(task.getNode())
                 .setEndpoint(endpoint(state, job, task))
                 .build();
         OptionalDouble load = result.filter(ProbeResult::hasLoad).stream()
@@ -177,12 +180,16 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
         if (!DataSets.areUsedBy(entry.job().getSpec())) {
             return replica.getSinceMillis();
         }
-        boolean copies = entry.tasks().stream()
-                .anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED
-                        || task.getState() == TaskState.TASK_STATE_STARTING);
-        return copies
+        return mayBeCopying(entry)
                 ? nowMillis
                 : Math.max(replica.getSinceMillis(), entry.job().getStatus().getRunStartedMillis());
+    }
+
+    private static boolean mayBeCopying(JobEntry entry) {
+        return DataSets.areUsedBy(entry.job().getSpec())
+                && entry.tasks().stream()
+                        .anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED
+                                || task.getState() == TaskState.TASK_STATE_STARTING);
     }
 
     /**

@@ -6,6 +6,8 @@ import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads {@code --data-set}, which {@code ssctl} and {@code sbatch} share. */
 public final class DataSetOption {
@@ -13,8 +15,15 @@ public final class DataSetOption {
 
     private DataSetOption() {}
 
+    /** Reads a list. A comma separates two data sets only if a name and {@code =} follow it. */
+    public static List<DataSet> parse(String text, Submitter submitter) {
+        return Stream.of(text.split(",(?=[\\w-]+=)", -1))
+                .map(one -> parseOne(one, submitter))
+                .toList();
+    }
+
     /** A relative path starts at the submitter's directory. The path may contain both signs, and the version may contain {@code =}. */
-    public static DataSet parse(String text, Submitter submitter) {
+    private static DataSet parseOne(String text, Submitter submitter) {
         int equals = text.indexOf('=');
         int at = text.lastIndexOf('@');
         if (equals < 1 || at <= equals + 1 || at == text.length() - 1) {
@@ -27,13 +36,12 @@ public final class DataSetOption {
                 .build();
     }
 
-    /** An option of Slurm's commands counts once, so it takes a list with commas. */
     static void applyTo(
             TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         options.get(JobOption.DATA_SET).filter(text -> !text.isEmpty()).ifPresent(text -> {
             MissingLevel.of(cluster, TaskGroup.getDescriptor(), TaskGroup.DATA_SETS_FIELD_NUMBER)
                     .ifPresent(level -> options.refuse(JobOption.DATA_SET, "a cluster at feature level " + level));
-            Values.list(text).forEach(item -> group.addDataSets(parse(item, submitter)));
+            group.addAllDataSets(parse(text, submitter));
         });
     }
 }

@@ -92,7 +92,7 @@ final class ProcessOptions {
             String[] parts = input.split(":", 2);
             group.addInputsBuilder().setJob(parts[0]).setPath(parts.length == 2 ? parts[1] : "");
         }
-        dataSets.forEach(text -> group.addDataSets(DataSetOption.parse(text, submitter)));
+        dataSets.forEach(text -> group.addAllDataSets(DataSetOption.parse(text, submitter)));
         secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.

@@ -31,12 +31,14 @@ final class DataSetAdmission {
                         at + ".path", dataSet.getPath(), "the absolute path of a directory or file below /"));
             }
             String version = dataSet.getVersion();
-            Problems.noNul(at + ".version", version);
-            if (version.isBlank() || version.length() > StagingLimits.VERSION_CHARS_MAX) {
+            if (version.isBlank()
+                    || version.chars().anyMatch(Character::isISOControl)
+                    || version.length() > StagingLimits.VERSION_CHARS_MAX) {
                 throw Problems.invalid(Names.message(
                         at + ".version",
                         version,
-                        "1 to " + StagingLimits.VERSION_CHARS_MAX + " characters that change whenever the files do"));
+                        "1 to " + StagingLimits.VERSION_CHARS_MAX
+                                + " printable characters that change whenever the files do"));
             }
             group.setDataSets(index, dataSet.toBuilder().setPath(path));
         }

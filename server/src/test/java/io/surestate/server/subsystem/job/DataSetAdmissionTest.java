@@ -34,7 +34,8 @@ class DataSetAdmissionTest {
         "w,m,1,dataSets.path",
         "w,//.,1,dataSets.path",
         "w,/m/../n,1,dataSets.path",
-        "w,/m,' ',dataSets.version"
+        "w,/m,' ',dataSets.version",
+        "w,/m,'v\t1',dataSets.version"
     })
     void refusesABadDataSet(String name, String path, String version, String problem) {
         assertThatThrownBy(() -> admitted(job(name, path, version))).hasMessageContaining(problem);

@@ -99,6 +99,7 @@ class RolloutTest {
                 .setVersion("1");
         at.apply(service);
         at.pass(90);
+        assertThat(at.status().getMessage()).contains("copying its data sets");
         at.cluster.report(at.cluster.tasks("chat-1"), report -> report.setState(TaskState.TASK_STATE_RUNNING));
         at.pass(25);
         assertThat(at.status().getLastFailure()).isEmpty();
