@@ -8,6 +8,8 @@ import io.surestate.manifest.Quantity;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,8 +26,7 @@ import java.util.function.LongConsumer;
  * Only {@link #kill} is thread-safe, and any other call may never return.
  */
 final class Source implements AutoCloseable {
-    /** The agent's heap is small, and several copies can be under way. */
-    private static final int READ_BYTES = 1 << 20;
+    private static final int READ_BYTES = 4 << 20;
 
     private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("r--r--r--");
     private static final Set<PosixFilePermission> RUNNABLE = PosixFilePermissions.fromString("r-xr-xr-x");
@@ -52,7 +53,7 @@ final class Source implements AutoCloseable {
         if (top.attributes().isDirectory()) {
             var unused = files.nextNames(top);
         } else {
-            var unused = files.read(top, 0, 0);
+            files.read(top, 0, 0, OutputStream.nullOutputStream());
         }
     }
 
@@ -115,16 +116,16 @@ final class Source implements AutoCloseable {
 
     private void copyFile(HeldFiles.Held file, Path target, LongConsumer copied) throws IOException {
         FileAccess.Attributes attributes = file.attributes();
-        try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
-            long offset = 0;
+        try (SeekableByteChannel out =
+                Files.newByteChannel(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             // Even an empty file is opened, since the account might be denied it.
             do {
-                byte[] part = files.read(file, offset, (int) Math.min(READ_BYTES, attributes.size() - offset));
-                requireUnchanged(part.length > 0 || attributes.size() == 0);
-                out.write(part);
-                offset += part.length;
-                copied.accept(part.length);
-            } while (offset < attributes.size());
+                long offset = out.position();
+                int length = (int) Math.min(READ_BYTES, attributes.size() - offset);
+                files.read(file, offset, length, Channels.newOutputStream(out));
+                requireUnchanged(out.position() > offset || length == 0);
+                copied.accept(out.position() - offset);
+            } while (out.position() < attributes.size());
         }
         Files.setLastModifiedTime(target, FileTime.from(attributes.modifiedSeconds(), TimeUnit.SECONDS));
         Files.setPosixFilePermissions(target, attributes.isExecutable() ? RUNNABLE : READABLE);

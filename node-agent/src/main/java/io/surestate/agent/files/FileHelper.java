@@ -1,7 +1,9 @@
 package io.surestate.agent.files;
 
 import io.surestate.agent.host.Tools;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +18,7 @@ final class FileHelper implements AutoCloseable {
     private static final int EACCES = 13;
     private static final int ENOTDIR = 20;
     private static final int ELOOP = 40;
+    private static final int PART_BYTES = 64 << 10;
 
     private final Process process;
 
@@ -62,16 +65,29 @@ final class FileHelper implements AutoCloseable {
 
     /** Waits as long as the file system takes. It throws only if the process has failed. */
     Reply call(List<String> fields) throws IOException {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        Reply failure = call(fields, content);
+        return failure.errno == 0 ? new Reply(0, content.toByteArray()) : failure;
+    }
+
+    /** Makes the same call, but passes a result on in small parts, so that the reply has only a failure. */
+    Reply call(List<String> fields, OutputStream result) throws IOException {
         process.getOutputStream()
                 .write((fields.size() + "\0" + String.join("\0", fields) + "\0").getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
         int errno = number();
         int length = number();
-        byte[] content = process.getInputStream().readNBytes(length);
-        if (content.length < length) {
-            throw ended();
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        byte[] part = new byte[Math.min(length, PART_BYTES)];
+        for (int left = length; left > 0; ) {
+            int count = process.getInputStream().read(part, 0, Math.min(left, part.length));
+            if (count < 0) {
+                throw ended();
+            }
+            (errno == 0 ? result : message).write(part, 0, count);
+            left -= count;
         }
-        return new Reply(errno, content);
+        return new Reply(errno, message.toByteArray());
     }
 
     private int number() throws IOException {

@@ -1,7 +1,9 @@
 package io.surestate.agent.files;
 
 import io.surestate.agent.host.Account;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +17,7 @@ import java.util.stream.Stream;
  * checked of a file stays true although its owner may rename it. Only {@link #kill} is thread-safe, and any other call may never return.
  */
 public final class HeldFiles implements AutoCloseable {
-    private static final int NAMES_PER_CALL = 256;
+    private static final int NAMES_PER_CALL = 64;
 
     private final FileHelper helper;
     private final String ids;
@@ -77,9 +79,9 @@ public final class HeldFiles implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns at most so many bytes of a file, and none at its end. */
-    public byte[] read(Held file, long offset, int length) throws IOException {
-        return call(file.path(), "read", file.handle(), offset, length);
+    /** Passes on at most so many bytes of a file, without holding them in the agent's small heap. */
+    public void read(Held file, long offset, int length, OutputStream target) throws IOException {
+        call(file.path(), target, "read", file.handle(), offset, length);
     }
 
     /**
@@ -95,17 +97,22 @@ public final class HeldFiles implements AutoCloseable {
     }
 
     private String text(String path, String operation, String place, long... arguments) throws IOException {
-        return new String(call(path, operation, place, arguments), StandardCharsets.UTF_8);
+        ByteArrayOutputStream result = new ByteArrayOutputStream();
+        call(path, result, operation, place, arguments);
+        return result.toString(StandardCharsets.UTF_8);
     }
 
     /** A failure names the caller's path instead of the handle. */
-    private byte[] call(String path, String operation, String place, long... arguments) throws IOException {
-        FileHelper.Reply reply = helper.call(Stream.concat(
-                        Stream.of(ids, operation, place),
-                        LongStream.of(arguments).mapToObj(Long::toString))
-                .toList());
+    private void call(String path, OutputStream result, String operation, String place, long... arguments)
+            throws IOException {
+        FileHelper.Reply reply = helper.call(
+                Stream.concat(
+                                Stream.of(ids, operation, place),
+                                LongStream.of(arguments).mapToObj(Long::toString))
+                        .toList(),
+                result);
         try {
-            return reply.result();
+            var unused = reply.result();
         } catch (IOException failed) {
             throw new IOException(
                     path + ": " + String.valueOf(failed.getMessage()).replaceFirst("(?s).*: ", ""), failed);

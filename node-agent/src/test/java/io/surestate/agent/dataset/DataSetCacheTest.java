@@ -117,7 +117,8 @@ class DataSetCacheTest {
 
     @Test
     void manyAndLargeFilesArriveWhole() throws IOException {
-        shell("cd model; touch $(seq 600) ... 'a: b'; head -c 2500000 /dev/urandom >sub/large; mkdir empty");
+        cache = cacheOf(8 << 20);
+        shell("cd model; touch $(seq 600) ... 'a: b'; head -c 4500000 /dev/urandom >sub/large; mkdir empty");
 
         assertThat(shell("diff -r model " + use("model"))).isEmpty();
     }
