@@ -135,7 +135,7 @@ class ReasonCodesTest {
             case END_CODE_NONZERO_EXIT, END_CODE_INIT_CONTAINER_FAILED -> end.setExitCode(3);
             case END_CODE_COMMAND_NOT_RUNNABLE -> end.setExitCode(127);
             case END_CODE_SIGNALLED -> end.setSignal(11);
-            case END_CODE_OUT_OF_MEMORY -> end.setSignal(9);
+            case END_CODE_OUT_OF_MEMORY, END_CODE_STORAGE_EXCEEDED -> end.setSignal(9);
             default -> {}
         }
         switch (code) {
