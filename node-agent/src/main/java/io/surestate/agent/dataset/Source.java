@@ -73,7 +73,7 @@ final class Source implements AutoCloseable {
     /**
      * Writes the copy to {@code data} in an empty directory, which only the account can then pass.
      *
-     * @param copied is told of each further number of bytes
+     * @param copied receives the size of each part that has been written
      */
     void copyTo(Path home, TreeWalk.Summary measured, LongConsumer copied) throws IOException {
         awaitNextSecond(measured);

@@ -33,7 +33,7 @@ public final class DataSets {
 
     /** Returns the ids of the data sets of all groups of a job. */
     public static List<String> idsOf(Job job) {
-        // An agent is told no principal for an anonymous job.
+        // The desired state of an anonymous job has an empty principal.
         String principal = job.getPrincipal().equals(Roles.ANONYMOUS) ? "" : job.getPrincipal();
         return job.getSpec().getGroupsList().stream()
                 .flatMap(group ->
