@@ -107,13 +107,14 @@ public final class NodeGet extends ClusterCommand {
             ShownDomains domains) {
         Node node = entry.node();
         NodeUsage usage = entry.usage();
+        String due = domains.due(DomainNames.text(node.getSpec().getDomainsList()));
         Table table = new Table()
                 .row("Name:", node.getName())
                 .row("Id:", node.getId())
                 .row("State:", NodeText.condition(node))
                 .pair("Reason:", node.getStatus().getReason())
                 .pair("Topology:", NodeText.location(node, domains.names()))
-                .pair("Domain due:", domains.due(DomainNames.text(node.getSpec().getDomainsList())))
+                .pair("Domain:", due.isEmpty() ? "" : "due for service: " + due)
                 .pair("Labels:", NodeText.labels(node))
                 .pair("Host:", node.getSpec().getHostname())
                 .pair("System:", node.getSpec().getOs())
