@@ -60,16 +60,15 @@ public final class HeldFiles implements AutoCloseable {
 
     private Held open(String path, String place, int depth) throws IOException {
         String handle = text(path, "hold", place, depth);
-        String[] stat = text(path, "attributes", handle, 1).split(" ", 4);
-        FileAccess.Attributes attributes =
-                new FileAccess.Attributes(Integer.parseInt(stat[0]), Long.parseLong(stat[1]), Long.parseLong(stat[2]));
+        String stat = text(path, "attributes", handle, 1);
+        String identity = stat.split(" ", 4)[3];
         String real = text(path, "read-link", handle);
         // A link into /proc can lead to the mounts of another process, where the same path means another file.
-        if (!text(path, "attributes", real, 0).endsWith(" " + stat[3])) {
+        if (!text(path, "attributes", real, 0).endsWith(" " + identity)) {
             throw new IOException(
                     path + ": replaced, or among the mounts of another process (expected: a file of the node)");
         }
-        return new Held(path, depth, handle, real, attributes, stat[3]);
+        return new Held(path, depth, handle, real, UserFiles.attributesOf(stat), identity);
     }
 
     /** Returns further names of a directory, and none after the last. The dot needs the right to enter it. */

@@ -40,11 +40,7 @@ public final class UserFiles implements FileAccess {
     @Override
     public Optional<Attributes> attributes(Path path, LinkOption... options) throws IOException {
         try {
-            long[] fields = Stream.of(text("attributes", path, options.length == 0 ? 1 : 0)
-                            .split(" ", -1))
-                    .mapToLong(Long::parseLong)
-                    .toArray();
-            return Optional.of(new Attributes((int) fields[0], fields[1], fields[2]));
+            return Optional.of(attributesOf(text("attributes", path, options.length == 0 ? 1 : 0)));
         } catch (NoSuchFileException | NotDirectoryException absent) {
             return Optional.empty();
         }
@@ -53,6 +49,15 @@ public final class UserFiles implements FileAccess {
     @Override
     public List<String> list(Path directory, int limit) throws IOException {
         return names(text("list", directory, limit + 2L)).limit(limit).toList();
+    }
+
+    /** Reads the start of the helper's reply. The device and the inode follow, whose numbers can exceed a long. */
+    static Attributes attributesOf(String reply) {
+        long[] fields = Stream.of(reply.split(" ", -1))
+                .limit(3)
+                .mapToLong(Long::parseLong)
+                .toArray();
+        return new Attributes((int) fields[0], fields[1], fields[2]);
     }
 
     /** Returns the names in the helper's reply, without the two that every directory has. */
