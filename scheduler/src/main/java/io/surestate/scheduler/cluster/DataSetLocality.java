@@ -24,6 +24,7 @@ final class DataSetLocality {
 
     private final ClusterState state;
     private final NodeSignals signals;
+    private final Map<String, List<String>> idsByJob = new LinkedHashMap<>();
     private final Map<Request, List<NodeScope>> scopes = new LinkedHashMap<>();
 
     private record Request(NodeScope scope, List<String> ids, boolean single, List<String> avoided) {}
@@ -42,7 +43,11 @@ final class DataSetLocality {
     List<NodeScope> preferred(Job job, NodeScope scope, List<String> avoided) {
         return DataSets.areUsedBy(job.getSpec())
                 ? scopes.computeIfAbsent(
-                        new Request(scope, DataSets.idsOf(job), GroupSize.places(job.getSpec()) == 1, avoided),
+                        new Request(
+                                scope,
+                                idsByJob.computeIfAbsent(job.getUid(), first -> DataSets.idsOf(job)),
+                                GroupSize.places(job.getSpec()) == 1,
+                                avoided),
                         this::find)
                 : List.of();
     }
