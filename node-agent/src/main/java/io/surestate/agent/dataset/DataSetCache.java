@@ -1,6 +1,7 @@
 package io.surestate.agent.dataset;
 
 import io.surestate.agent.cache.DiskCache;
+import io.surestate.agent.cache.Pins;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
@@ -36,9 +37,7 @@ public final class DataSetCache {
     private final DiskCache disk;
     private final Settings settings;
     private final Executor workers;
-
-    /** Counts the tasks that need each id. */
-    private final Map<String, Integer> pins = new ConcurrentHashMap<>();
+    private final Pins pins = new Pins();
 
     /** Holds the copies that are under way and wanted, by name. */
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
@@ -63,7 +62,7 @@ public final class DataSetCache {
         this.disk = new DiskCache(
                 settings.directory(),
                 new DiskCache.Policy("Data set", NAMES, settings.bytesMax(), StagingLimits.COPIES_MAX, "rwx--x--x"),
-                name -> pins.containsKey(idOf(name)));
+                name -> pins.contains(idOf(name)));
     }
 
     private static String idOf(String name) {
@@ -72,7 +71,7 @@ public final class DataSetCache {
 
     /** Keeps the copies of a data set from eviction until it is released as often. */
     synchronized void pin(String id) {
-        pins.merge(id, 1, Integer::sum);
+        pins.add(id);
     }
 
     /** Ends one task's use, which makes the copy the most recently used. It may block. */
@@ -86,7 +85,8 @@ public final class DataSetCache {
     }
 
     private synchronized void unpin(String id) {
-        if (pins.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1) == null) {
+        pins.remove(id);
+        if (!pins.contains(id)) {
             for (String name : List.copyOf(copies.keySet())) {
                 if (idOf(name).equals(id)) {
                     Optional.ofNullable(copies.remove(name)).ifPresent(copy -> copy.cancelled.complete(null));
@@ -105,7 +105,7 @@ public final class DataSetCache {
 
     /** Joins or begins the copy of a data set that is pinned. If the node has that copy, it is complete soon. */
     synchronized Copy obtain(String id, TaskView view, DataSet source) throws IOException {
-        if (!pins.containsKey(id)) {
+        if (!pins.contains(id)) {
             throw new IOException("the task was stopped");
         }
         String name =

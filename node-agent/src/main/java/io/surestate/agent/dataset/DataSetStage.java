@@ -2,8 +2,8 @@ package io.surestate.agent.dataset;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.agent.host.ExplainedException;
 import io.surestate.agent.host.Futures;
-import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Peers;
@@ -127,11 +127,7 @@ public final class DataSetStage implements TaskStage {
     }
 
     private static Preparation failed(DesiredTask task, String prefix, CompletableFuture<?> work) {
-        String reason = prefix
-                + Futures.resultNow(work.handle((none, failure) ->
-                        failure.getClass() == IOException.class || failure instanceof TaskDeniedException
-                                ? String.valueOf(failure.getMessage())
-                                : failure.toString()));
+        String reason = prefix + Futures.resultNow(work.handle((none, failure) -> ExplainedException.explain(failure)));
         LOG.warn("Data set failed: allocation={} {}", task.getAllocation().getId(), reason);
         return new Preparation.Failed(TaskStates.cut(reason));
     }

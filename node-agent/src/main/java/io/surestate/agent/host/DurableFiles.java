@@ -90,15 +90,11 @@ public final class DurableFiles {
     /** Removes a tree that another account may be changing. */
     public static void removeByDescriptors(Path directory) throws IOException {
         Program.Bounds bounds = Program.Bounds.ofSystem(REMOVAL_LIMIT);
-        if (!isRoot()) {
+        if (!Tools.isRoot()) {
             // Only root can empty a directory that is read-only.
             var unused = new Program("chmod", bounds).run(List.of("-R", "u+rwX", "--", directory.toString()));
         }
         new Program("rm", bounds).execute(List.of("-rf", "--one-file-system", "--", directory.toString()));
-    }
-
-    private static boolean isRoot() throws IOException {
-        return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     }
 
     /** One directory at a time: a task may have made more files than this process has memory for. */

@@ -1,9 +1,7 @@
 package io.surestate.agent.host;
 
-import java.io.IOException;
-
 /** The node's configuration does not permit a task, so a retry would fail alike. */
-public final class TaskDeniedException extends IOException {
+public final class TaskDeniedException extends ExplainedException {
     private static final long serialVersionUID = 1L;
 
     public TaskDeniedException(String message) {

@@ -25,8 +25,12 @@ public record Tools(List<String> missing, boolean taskset, boolean privileged) {
     /** Looks into the system's program directories. */
     public static Tools find() {
         List<String> missing = NEEDED.stream().filter(name -> !isThere(name)).toList();
-        boolean root = "root".equals(System.getProperty("user.name"));
-        return new Tools(missing, isThere("taskset"), root && OF_ROOT.stream().allMatch(Tools::isThere));
+        return new Tools(
+                missing, isThere("taskset"), isRoot() && OF_ROOT.stream().allMatch(Tools::isThere));
+    }
+
+    static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
     }
 
     private static boolean isThere(String name) {

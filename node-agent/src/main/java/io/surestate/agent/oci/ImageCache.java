@@ -1,21 +1,20 @@
 package io.surestate.agent.oci;
 
 import io.surestate.agent.cache.DiskCache;
+import io.surestate.agent.cache.Pins;
 import io.surestate.api.limits.AgentLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Keeps the unpacked images of a node in a {@link DiskCache}, and knows which of them tasks need. Thread-safe. */
 public final class ImageCache {
     private final DiskCache disk;
     private final Supplier<Set<String>> used;
-    private final Map<String, Integer> pins = new ConcurrentHashMap<>();
+    private final Pins pins = new Pins();
 
     /** Where an image came from; the same digest is cached separately for each. */
     public enum Origin {
@@ -49,11 +48,11 @@ public final class ImageCache {
 
     /** Keeps an image from eviction until it is released as often. */
     public void pin(String digest) {
-        pins.merge(digest, 1, Integer::sum);
+        pins.add(digest);
     }
 
     public void release(String digest) {
-        pins.computeIfPresent(digest, (same, count) -> count == 1 ? null : count - 1);
+        pins.remove(digest);
     }
 
     /** The image's directory, if it is cached; that counts as a use. Pin it first. */
@@ -86,7 +85,7 @@ public final class ImageCache {
     private boolean isNeeded(String name) {
         String digest = "sha256:" + name.substring(name.indexOf('-') + 1);
         // Pins come first, because a pin is released only after the task's directory names the image.
-        return pins.containsKey(digest) || used.get().contains(digest);
+        return pins.contains(digest) || used.get().contains(digest);
     }
 
     private static String name(Origin origin, String digest) {

@@ -117,7 +117,8 @@ public final class SecretsStage extends PrestartStage {
     }
 
     @Override
-    protected void tearDown(String allocationId) {
+    protected boolean tearDown(String allocationId) {
         store.remove(allocationId);
+        return true;
     }
 }

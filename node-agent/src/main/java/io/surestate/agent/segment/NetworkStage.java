@@ -55,7 +55,8 @@ public final class NetworkStage extends PrestartStage {
     }
 
     @Override
-    protected void tearDown(String allocationId) {
+    protected boolean tearDown(String allocationId) {
         segments.remove(allocationId);
+        return true;
     }
 }

@@ -8,9 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A stage that sets something up in its prestart step, and tears it down on a worker thread. Nothing is set up after the teardown. */
 public abstract class PrestartStage implements TaskStage {
+    private static final long RETRY_SECONDS = 5;
+
     private final Executor workers;
     private final Map<String, Holder> holders = new ConcurrentHashMap<>();
 
@@ -29,12 +33,12 @@ public abstract class PrestartStage implements TaskStage {
     /** May block. */
     protected abstract void setUp(Launch launch) throws IOException;
 
-    /** May block. The setup may have been incomplete. */
-    protected abstract void tearDown(String allocationId);
+    /** Returns false if it must be repeated after a pause. It may block, and the setup may have been incomplete. */
+    protected abstract boolean tearDown(String allocationId);
 
-    /** Returns whether a teardown that has returned must be repeated. */
-    protected boolean isLeftOver(String allocationId) {
-        return false;
+    /** Tears down something that belongs to no task. */
+    protected final void tearDownOrphan(String name) {
+        repeat(() -> tearDown(name), workers, new CompletableFuture<>());
     }
 
     /** Notes that a task has something to tear down. */
@@ -78,20 +82,31 @@ public abstract class PrestartStage implements TaskStage {
         if (holder == null) {
             return Release.done(ended);
         }
-        if (holder.teardown.isEmpty() || (holder.teardown.get().isDone() && isLeftOver(id))) {
-            holder.teardown = Optional.of(CompletableFuture.runAsync(() -> tearDown(id, holder), workers));
+        if (holder.teardown.isEmpty()) {
+            holder.teardown = Optional.of(new CompletableFuture<>());
+            repeat(() -> tearDown(id, holder), workers, holder.teardown.get());
         }
-        if (!holder.teardown.get().isDone() || isLeftOver(id)) {
+        if (!holder.teardown.get().isDone()) {
             return new Release.Waiting("the cleanup of its " + name());
         }
         holders.remove(id);
         return Release.done(ended);
     }
 
-    private void tearDown(String allocationId, Holder holder) {
+    private void repeat(Supplier<Boolean> attempt, Executor executor, CompletableFuture<Void> ended) {
+        var unused = CompletableFuture.supplyAsync(attempt, executor).whenComplete((done, failure) -> {
+            if (failure != null || done) {
+                ended.complete(null);
+            } else {
+                repeat(attempt, CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, workers), ended);
+            }
+        });
+    }
+
+    private boolean tearDown(String allocationId, Holder holder) {
         synchronized (holder) {
             holder.tornDown = true;
-            tearDown(allocationId);
+            return tearDown(allocationId);
         }
     }
 }

@@ -21,8 +21,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class StorageStage extends PrestartStage {
     private static final Logger LOG = LoggerFactory.getLogger(StorageStage.class);
     private static final String IN_CONTAINER = "/run/surestate/storage";
-    private static final long RETRY_SECONDS = 5;
 
     private final List<LocalDisk> disks;
-    private final Executor workers;
     private final StorageMeter meter;
 
     /** Holds, by allocation, why its directory could not be removed. */
@@ -47,7 +43,6 @@ public final class StorageStage extends PrestartStage {
     public StorageStage(List<LocalDisk> disks, Path tasksDir, Executor workers) {
         super(workers);
         this.disks = List.copyOf(disks);
-        this.workers = workers;
         this.meter = new StorageMeter(tasksDir, workers);
     }
 
@@ -85,11 +80,7 @@ public final class StorageStage extends PrestartStage {
     private void discard(LocalDisk disk, String id) {
         String trash = "trash." + UUID.randomUUID();
         if (disk.root().resolve(id).toFile().renameTo(disk.root().resolve(trash).toFile())) {
-            workers.execute(() -> {
-                do {
-                    tearDown(trash);
-                } while (isLeftOver(trash) && !Thread.currentThread().isInterrupted());
-            });
+            tearDownOrphan(trash);
         }
     }
 
@@ -129,25 +120,21 @@ public final class StorageStage extends PrestartStage {
     }
 
     @Override
-    protected void tearDown(String allocationId) {
+    protected boolean tearDown(String allocationId) {
         meter.forget(allocationId);
         try {
             for (LocalDisk disk : disks) {
                 new Scratch(disk, allocationId).remove();
             }
             failures.remove(allocationId);
+            return true;
         } catch (IOException failed) {
             String reason = String.valueOf(failed.getMessage());
             if (!reason.equals(failures.put(allocationId, reason))) {
                 LOG.warn("Storage of allocation {} not removed, retrying: {}", allocationId, reason);
             }
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
+            return false;
         }
-    }
-
-    @Override
-    protected boolean isLeftOver(String allocationId) {
-        return failures.containsKey(allocationId);
     }
 
     /** Describes a removal that fails, or returns an empty text. Any thread may call this. */

@@ -6,6 +6,7 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.AccountLookups;
+import io.surestate.agent.host.ExplainedException;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.host.WorkQueue;
@@ -30,7 +31,6 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.SecretValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -212,15 +212,15 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                             owner.complete(failure == null ? account.account() : Optional.empty());
                             try {
                                 if (failure instanceof Exception lookup) {
-                                    fresh.launchFailed(explain(lookup), codeOf(lookup));
+                                    fresh.launchFailed(ExplainedException.explain(lookup), codeOf(lookup));
                                     return;
                                 }
                                 starts.launch(task, account, fresh.directory(), fresh.givenUp());
                                 fresh.prepared();
                             } catch (StageException e) {
-                                fresh.launchFailed(explain(e.failure()), e.code());
+                                fresh.launchFailed(ExplainedException.explain(e.failure()), e.code());
                             } catch (IOException | RuntimeException e) {
-                                fresh.launchFailed(explain(e), codeOf(e));
+                                fresh.launchFailed(ExplainedException.explain(e), codeOf(e));
                             } finally {
                                 if (!preparing.remove(id)) {
                                     // Its cgroup may have been created after its cleanup.
@@ -251,15 +251,6 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             return EndCode.END_CODE_DENIED;
         }
         return e instanceof ImageException ? EndCode.END_CODE_IMAGE_FAILED : EndCode.END_CODE_LAUNCH_FAILED;
-    }
-
-    /** Returns the exception's message, preceded by its class unless the message is written for users. */
-    private static String explain(Exception e) {
-        boolean plain = e instanceof ImageException
-                || e instanceof TaskDeniedException
-                || (e instanceof AccessDeniedException denied && denied.getReason() != null)
-                || e.getClass() == IOException.class;
-        return plain && e.getMessage() != null ? e.getMessage() : e.toString();
     }
 
     @Override
