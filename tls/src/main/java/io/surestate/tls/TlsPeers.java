@@ -14,7 +14,7 @@ public interface TlsPeers {
         return List.of();
     }
 
-    /** Returns a sample of the connected agents, for a server. */
+    /** Returns a sample of the connected agents, for a server. It throws a {@link TlsException} while they are reconnecting. */
     default List<Agent> agents() {
         return List.of();
     }

@@ -121,6 +121,33 @@ class CertificateRotationTest {
         }
     }
 
+    @Test
+    void aServerWaitsForItsAgentIfNewFilesArriveDuringAnElection() throws Exception {
+        ClusterLayout layout =
+                ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(10)));
+        setUp("init --no-agents --host s1=localhost:1000 --host s2=localhost:2000 --host s3=localhost:3000");
+        setUp("enrol n1");
+        try (ProcessCluster started = ProcessCluster.of(layout)) {
+            cluster = started;
+            start(layout);
+            awaitLog("n1", "Node n1 registered");
+            int follower = Files.readString(cluster.log("s1")).contains("Became leader") ? 1 : 0;
+            String name = SERVERS.get(follower);
+            ssctl("job run --wait --allow-future --cpu 100m --memory 16Mi --timeout 1m --server "
+                    + layout.endpoint(follower) + " --token-file " + file("admin.token") + " --ca " + file("ca.pem")
+                    + " -- true");
+            cluster.killServer(1 - follower);
+            cluster.killServer(2);
+
+            TlsFiles next = new TestPki(directory.resolve("next")).server(name, "localhost");
+            install(next, name, "server");
+
+            awaitLog(name, "no agent has reported its certificates");
+            // Without a leader no agent ever reports, and the new files may be what restores the quorum.
+            awaitLog(name, "TLS reloaded: " + TlsStore.ofClient(next) + "\n");
+        }
+    }
+
     private void install(TlsFiles files, String host, String name) throws IOException {
         Path tls = file("hosts/" + host + "/tls");
         Files.write(tls.resolve("ca.pem"), Files.readAllBytes(files.ca()));

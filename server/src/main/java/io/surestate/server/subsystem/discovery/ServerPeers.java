@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.surestate.api.HostPort;
 import io.surestate.api.v1.AgentTls;
 import io.surestate.api.v1.DiscoveryGrpc;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.SampleAgentTlsRequest;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.subsystem.ServerContext;
@@ -21,6 +22,8 @@ final class ServerPeers implements TlsPeers {
     private static final long ANSWER_SECONDS_MAX = 5;
     /** During an election no server has agents, so the last sample counts for so long. */
     private static final long SAMPLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    /** A server without a sample waits so long for a leader and its agents. The new files may be what restores the quorum. */
+    private static final long RECONNECT_SECONDS_MAX = 30;
 
     private final ServerContext server;
     private final ConnectedAgents connected;
@@ -32,6 +35,7 @@ final class ServerPeers implements TlsPeers {
         this.server = server;
         this.connected = connected;
         this.nanos = nanos;
+        this.sampledNanos = nanos.getAsLong() - SAMPLE_NANOS_MAX;
     }
 
     @Override
@@ -65,7 +69,18 @@ final class ServerPeers implements TlsPeers {
             sample = fresh;
             sampledNanos = nanos.getAsLong();
         }
+        if (sample.isEmpty()
+                && nanos.getAsLong() - sampledNanos < TimeUnit.SECONDS.toNanos(RECONNECT_SECONDS_MAX)
+                && hasReadyNode()) {
+            throw new TlsException("no agent has reported its certificates to a leader; waiting up to "
+                    + RECONNECT_SECONDS_MAX + " s for one");
+        }
         return sample.stream().flatMap(ServerPeers::parse).toList();
+    }
+
+    private boolean hasReadyNode() {
+        return server.controllers().views().newest().state().nodes().stream()
+                .anyMatch(entry -> entry.node().getStatus().getState() == NodeState.NODE_STATE_READY);
     }
 
     private List<AgentTls> sampleOfLeader() {
