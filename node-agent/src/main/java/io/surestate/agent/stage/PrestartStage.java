@@ -4,12 +4,10 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** A stage that sets something up in its prestart step, and tears it down on a worker thread. Nothing is set up after the teardown. */
 public abstract class PrestartStage implements TaskStage {
@@ -21,7 +19,8 @@ public abstract class PrestartStage implements TaskStage {
     /** A task that may have something. Its monitor orders setup and teardown. */
     private static final class Holder {
         private boolean tornDown;
-        private Optional<CompletableFuture<Void>> teardown = Optional.empty();
+        private boolean releasing;
+        private volatile boolean released;
     }
 
     protected PrestartStage(Executor workers) {
@@ -38,7 +37,7 @@ public abstract class PrestartStage implements TaskStage {
 
     /** Tears down something that belongs to no task. */
     protected final void tearDownOrphan(String name) {
-        repeat(() -> tearDown(name), workers, new CompletableFuture<>());
+        startTeardown(name, new Holder(), workers);
     }
 
     /** Notes that a task has something to tear down. */
@@ -82,25 +81,29 @@ public abstract class PrestartStage implements TaskStage {
         if (holder == null) {
             return Release.done(ended);
         }
-        if (holder.teardown.isEmpty()) {
-            holder.teardown = Optional.of(new CompletableFuture<>());
-            repeat(() -> tearDown(id, holder), workers, holder.teardown.get());
+        if (!holder.releasing) {
+            holder.releasing = true;
+            startTeardown(id, holder, workers);
         }
-        if (!holder.teardown.get().isDone()) {
+        if (!holder.released) {
             return new Release.Waiting("the cleanup of its " + name());
         }
         holders.remove(id);
         return Release.done(ended);
     }
 
-    private void repeat(Supplier<Boolean> attempt, Executor executor, CompletableFuture<Void> ended) {
-        var unused = CompletableFuture.supplyAsync(attempt, executor).whenComplete((done, failure) -> {
-            if (failure != null || done) {
-                ended.complete(null);
-            } else {
-                repeat(attempt, CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, workers), ended);
-            }
-        });
+    private void startTeardown(String allocationId, Holder holder, Executor executor) {
+        var unused = CompletableFuture.supplyAsync(() -> tearDown(allocationId, holder), executor)
+                .whenComplete((done, failure) -> {
+                    if (failure != null || done) {
+                        holder.released = true;
+                    } else {
+                        startTeardown(
+                                allocationId,
+                                holder,
+                                CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, workers));
+                    }
+                });
     }
 
     private boolean tearDown(String allocationId, Holder holder) {
