@@ -44,19 +44,25 @@ final class MultiDeviceDemand {
     }
 
     /**
-     * Returns the thousandths of a device that the task types fitting these free amounts ask for, each weighted by its
-     * part of the demand.
+     * Returns the thousandths of a device that the task types fitting these free amounts ask for, each weighted by its part of the demand.
+     *
+     * <p>Running tasks end, so a type that needs all devices of the node also counts with the cube of the fraction of its room that is
+     * free. Small tasks therefore fill the fuller nodes, and the emptier ones become idle. For a smaller type, such credit would send
+     * them to idle nodes.
      */
-    double fitting(int wholeDevices, long cpuMilli, long memoryBytes) {
-        if (wholeDevices < 2) {
-            return 0;
-        }
+    double fitting(int nodeDevices, int wholeDevices, long cpuMilli, long memoryBytes) {
         double sum = 0;
         for (Task task : tasks) {
-            if (task.devices <= wholeDevices && task.cpuMilli <= cpuMilli && task.memoryBytes <= memoryBytes) {
-                sum += task.part * task.devices * DeviceRequirement.WHOLE_MILLI;
-            }
+            double room = Math.min(
+                    fraction(wholeDevices, task.devices),
+                    Math.min(fraction(cpuMilli, task.cpuMilli), fraction(memoryBytes, task.memoryBytes)));
+            double credit = Math.floor(room) + (task.devices == nodeDevices ? room * room * room : 0);
+            sum += credit * task.part * task.devices * DeviceRequirement.WHOLE_MILLI;
         }
         return sum;
+    }
+
+    private static double fraction(long free, long needed) {
+        return free >= needed ? 1 : (double) Math.max(0, free) / needed;
     }
 }

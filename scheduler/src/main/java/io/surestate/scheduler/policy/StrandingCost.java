@@ -89,21 +89,21 @@ final class StrandingCost {
      * Returns the cost, which is negative if the placement improves the balance, and 0 on a node without such devices.
      */
     double of(Shape shape, NodeRow node, DeviceChoice choice) {
-        boolean present = false;
+        int devices = 0;
         double usable = 0;
         int whole = 0;
         for (int position = 0; position < node.deviceCount(); position++) {
             if (node.deviceClass(position).kind() == kind) {
                 int free = node.deviceFreeMilli(position);
-                present = true;
+                devices++;
                 usable += usable(free);
                 whole += free == WHOLE_MILLI ? 1 : 0;
             }
         }
-        if (!present) {
+        if (devices == 0) {
             return 0;
         }
-        double before = cost(usable, whole, node.cpuFreeMilli(), node.memoryFreeBytes());
+        double before = cost(devices, usable, whole, node.cpuFreeMilli(), node.memoryFreeBytes());
         for (int i = 0; i < choice.size(); i++) {
             if (node.deviceClass(choice.position(i)).kind() == kind) {
                 int free = node.deviceFreeMilli(choice.position(i));
@@ -112,15 +112,17 @@ final class StrandingCost {
             }
         }
         long cpuLeft = node.cpuFreeMilli() - shape.cpuMilli();
-        return cost(usable, whole, cpuLeft, node.memoryFreeBytes() - shape.memoryBytes()) - before;
+        return cost(devices, usable, whole, cpuLeft, node.memoryFreeBytes() - shape.memoryBytes()) - before;
     }
 
     private double usable(int freeMilli) {
         return freeMilli == WHOLE_MILLI ? WHOLE_MILLI : values.unconstrained(freeMilli);
     }
 
-    private double cost(double usableMilli, int wholeDevices, long cpuMilli, long memoryBytes) {
+    private double cost(int devices, double usableMilli, int wholeDevices, long cpuMilli, long memoryBytes) {
         return STRANDED_WEIGHT * stranding.stranded(cpuMilli, usableMilli)
-                - MULTI_DEVICE_WEIGHT * multiDevice.part() * multiDevice.fitting(wholeDevices, cpuMilli, memoryBytes);
+                - MULTI_DEVICE_WEIGHT
+                        * multiDevice.part()
+                        * multiDevice.fitting(devices, wholeDevices, cpuMilli, memoryBytes);
     }
 }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SurestatePolicyTest {
     private static final long GIB = 1L << 30;
@@ -74,6 +76,42 @@ class SurestatePolicyTest {
                 new ClusterCapacity(List.of(node("a", 24, "m", 1000, 1000), node("b", 96, "m", 1000, 1000)));
         Policy policy = policy(capacity, 500, shape(2, 1000), shape(12, 1000), shape(16, 1000));
         assertThat(chosen(capacity, policy, new Shape(16_000, GIB, List.of()))).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void letsANearlyEmptyNodeBecomeIdleForTasksOfAWholeNode(int free) {
+        ClusterCapacity capacity = new ClusterCapacity(List.of(eightGpus("emptier", 7), eightGpus("fuller", free)));
+        Shape[] demand = IntStream.of(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 8, 8, 8, 8, 8)
+                .mapToObj(SurestatePolicyTest::wholeGpus)
+                .toArray(Shape[]::new);
+
+        assertThat(chosen(capacity, policy(capacity, 500, demand), wholeGpus(1)))
+                .isEqualTo("fuller");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 8})
+    void takesTheLastDeviceOfANodeRatherThanOneOfAnIdleNode(int demanded) {
+        ClusterCapacity capacity = new ClusterCapacity(List.of(eightGpus("idle", 8), eightGpus("used", 1)));
+
+        assertThat(chosen(capacity, policy(capacity, 500, wholeGpus(1), wholeGpus(demanded)), wholeGpus(1)))
+                .isEqualTo("used");
+    }
+
+    private static NodeRow eightGpus(String name, int free) {
+        return node(
+                name,
+                1_000,
+                "m",
+                IntStream.range(0, 8).map(gpu -> gpu < free ? 1000 : 0).toArray());
+    }
+
+    private static Shape wholeGpus(int count) {
+        return new Shape(
+                1_000L * count,
+                GIB * count,
+                List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), count, 1000)));
     }
 
     @Test
