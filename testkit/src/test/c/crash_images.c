@@ -4,6 +4,7 @@
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
@@ -17,7 +18,10 @@
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int images;
 
-__attribute__((constructor)) static void keep_out_of_children(void) { unsetenv("LD_PRELOAD"); }
+/* The programs that start the server, such as env, must pass the library on. */
+__attribute__((constructor)) static void keep_out_of_children(void) {
+  if (strcmp(program_invocation_short_name, "java") == 0) unsetenv("LD_PRELOAD");
+}
 
 static void image(void) {
   char command[512];
