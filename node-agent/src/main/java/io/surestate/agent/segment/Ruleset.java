@@ -89,6 +89,7 @@ final class Ruleset {
         List<String> rules = new ArrayList<>(List.of("type filter hook output priority -150", ESTABLISHED));
         rules.addAll(byCgroup(level, jobs, "from"));
         rules.add("meta l4proto udp ct direction original ct mark @marks goto refuse");
+        rules.add("meta l4proto tcp ct state new ct mark @marks goto refuse");
         chain("output", rules);
     }
 
@@ -134,6 +135,9 @@ final class Ruleset {
         List<String> from = new ArrayList<>(known);
         from.addAll(List.of(
                 "ct state != new goto refuse",
+                // Another sender's flow is new until it is answered, and keeps the source port that it got for that
+                // sender.
+                "ct status confirmed goto refuse",
                 "ct mark set " + job.mark(),
                 "oiftype loopback " + TCP_OR_UDP + " accept"));
         toPeer(job).forEach(match -> from.add(match + " accept"));

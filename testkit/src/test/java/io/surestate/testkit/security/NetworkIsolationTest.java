@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +42,8 @@ class NetworkIsolationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> JOBS = List.of("elastic", "boxed", "open");
     private static final List<String> NODES = List.of("n1", "n2");
+    private static final String SINK =
+            "table inet sink { chain input { type filter hook input priority -10; udp dport 5009 counter drop; }; }";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path root;
@@ -90,8 +93,10 @@ class NetworkIsolationTest {
 
     @Test
     void jobsReachOnlyThemselvesAndWhatTheyNameWhateverHappensToTheAgent() throws Exception {
-        try (InputStream probe = NetworkIsolationTest.class.getResourceAsStream("probe.py")) {
-            Files.copy(probe, probes.resolve("probe.py"));
+        for (String script : List.of("probe.py", "reuse.py")) {
+            try (InputStream text = NetworkIsolationTest.class.getResourceAsStream(script)) {
+                Files.copy(text, probes.resolve(script));
+            }
         }
         Path image = Files.createDirectories(root.resolve("image"));
         for (String name : List.of("bin", "lib", "lib64")) {
@@ -121,6 +126,7 @@ class NetworkIsolationTest {
                     .isEqualTo("0\n");
             assertThat(ssctl.succeed(connect.formatted(5003))).as(job).isEqualTo("111\n");
         }
+        checkUnansweredFlows();
         cluster.killAgent("n1");
         checkMatrix(2);
         cluster.restartAgent("n1");
@@ -167,6 +173,43 @@ class NetworkIsolationTest {
                 .untilAsserted(() -> assertThat(lines("seen-" + round))
                         .as("round " + round)
                         .containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    /** A flow keeps the source port that its first packet got, so whoever took it over would pass for its first sender. */
+    private void checkUnansweredFlows() throws Exception {
+        String reuse = "/usr/bin/python3 " + probes.resolve("reuse.py") + " ";
+        String host = ssctl.succeed("job exec elastic -- printenv SURESTATE_NODE")
+                .strip()
+                .substring(1);
+        String onHost = "ip netns exec surestate-" + host + " " + reuse;
+        String inJob = "job exec elastic -- " + reuse;
+        for (int each = 1; each <= NODES.size(); each++) {
+            shell.run("ip netns exec surestate-" + each + " /usr/sbin/nft '" + SINK + "'");
+        }
+
+        shell.run(onHost + 30_000);
+        int arrived = arrivals();
+        assertThat(arrived).isEqualTo(2);
+        ssctl.succeed(inJob + 30_000);
+        assertThat(arrivals()).as("a job takes over flows of its node").isEqualTo(arrived);
+
+        ssctl.succeed(inJob + 30_001);
+        int withOwn = arrivals();
+        assertThat(withOwn).isEqualTo(arrived + 2);
+        shell.run(onHost + 30_001);
+        assertThat(arrivals()).as("a node takes over flows of a job").isEqualTo(withOwn);
+
+        for (int each = 1; each <= NODES.size(); each++) {
+            shell.run("ip netns exec surestate-" + each + " /usr/sbin/nft delete table inet sink");
+        }
+    }
+
+    private int arrivals() throws Exception {
+        return Pattern.compile("5009 counter packets (\\d+)")
+                .matcher(rules(1) + rules(2))
+                .results()
+                .mapToInt(counter -> Integer.parseInt(counter.group(1)))
+                .sum();
     }
 
     private Set<String> lines(String file) throws IOException {
