@@ -47,6 +47,20 @@ final class SnapshotSendingAppender extends PacedAppender {
         this.tls = tls;
     }
 
+    /**
+     * A new leader in Ratis 3.3.0 completes a pending removal with its first entry, but keeps the appender of the removed server, and
+     * then cannot add that server again. Restarting an appender drops it if its follower is not in the configuration.
+     */
+    @Override
+    public void run() throws IOException {
+        if (!getLeaderState().isFollowerBootstrapping(getFollower())
+                && getServer().getRaftConf().getPeer(getFollowerId()) == null) {
+            getLeaderState().restart(this);
+        } else {
+            super.run();
+        }
+    }
+
     @Override
     public GrpcServicesImpl getServerRpc() {
         return ForcedVoteDeadline.unwrap(getServer().getRaftServer().getServerRpc());
