@@ -48,7 +48,7 @@ final class MultiDeviceDemand {
      *
      * <p>Running tasks end, so a type that needs all devices of the node also counts with the cube of the fraction of its room that is
      * free. Small tasks therefore fill the fuller nodes, and the emptier ones become idle. For a smaller type, such credit would send
-     * them to idle nodes.
+     * them to idle nodes. The credit falls with {@link #part}, because it strands devices where few tasks gain from it.
      */
     double fitting(int nodeDevices, int wholeDevices, long cpuMilli, long memoryBytes) {
         double sum = 0;
@@ -56,7 +56,7 @@ final class MultiDeviceDemand {
             double room = Math.min(
                     fraction(wholeDevices, task.devices),
                     Math.min(fraction(cpuMilli, task.cpuMilli), fraction(memoryBytes, task.memoryBytes)));
-            double credit = Math.floor(room) + (task.devices == nodeDevices ? room * room * room : 0);
+            double credit = Math.floor(room) + (task.devices == nodeDevices ? partOfDemand * room * room * room : 0);
             sum += credit * task.part * task.devices * DeviceRequirement.WHOLE_MILLI;
         }
         return sum;
