@@ -114,6 +114,19 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(warnings).singleElement().asString().contains("--resv-ports is ignored");
     }
 
+    @Test
+    void theDataSetsOfSeveralLinesAddUp() {
+        level = FeatureLevels.DATA_SETS;
+        String lines = "#SBATCH --data-set=a=/m/a@1\n#SBATCH -J other\n#SBATCH --data-set=b=b@2 --data-set=c=/m/c@3";
+
+        assertThat(translate(lines).getGroups(0).getDataSetsList())
+                .extracting(one -> one.getName() + " " + one.getPath() + " " + one.getVersion())
+                .containsExactly("a /m/a 1", "b /proj/b 2", "c /m/c 3");
+        assertThat(translate(lines, "--data-set=d=/m/d@4").getGroups(0).getDataSetsList())
+                .extracting(one -> one.getName())
+                .containsExactly("d");
+    }
+
     private JobSpec translate(String lines, String... commandLine) {
         Submitter submitter =
                 new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warnings::add);
