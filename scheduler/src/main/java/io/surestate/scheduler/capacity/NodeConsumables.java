@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Tracks the free amounts of a node's NICs, storage and consumable resources. Not thread-safe. */
 final class NodeConsumables {
@@ -71,7 +72,7 @@ final class NodeConsumables {
             missing.add(Words.bitRate(tasks * request.networkBits() - sum(Consumable.Kind.NIC)) + " of network");
         }
         if (request.storageBytes() > 0 && pieces(request.storageBytes()) < tasks) {
-            missing.add(Words.bytes(request.storageBytes()) + " of one storage");
+            missing.add(Words.bytes(missingStorage(request.storageBytes(), tasks)) + " of storage");
         }
         for (Countable consumable : request.consumables()) {
             if (freeOf(consumable.getName()) / consumable.getAmount() < tasks) {
@@ -79,6 +80,17 @@ final class NodeConsumables {
             }
         }
         return missing;
+    }
+
+    /** Returns the fewest bytes that the disks together lack for this many tasks, each of which needs its storage on one disk. */
+    private long missingStorage(long storageBytes, long tasks) {
+        long unplaced = tasks - pieces(storageBytes);
+        return IntStream.range(0, free.length)
+                .filter(at -> described.get(at).kind() == Consumable.Kind.STORAGE)
+                .mapToLong(at -> -(free[at] % storageBytes))
+                .sorted()
+                .limit(unplaced)
+                .reduce(unplaced * storageBytes, Long::sum);
     }
 
     private long pieces(long storageBytes) {
