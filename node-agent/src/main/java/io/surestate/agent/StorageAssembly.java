@@ -16,7 +16,6 @@ import io.surestate.agent.storage.ProjectQuotas;
 import io.surestate.agent.storage.StorageStage;
 import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +36,7 @@ final class StorageAssembly {
     private final AgentContext agent;
     private final StorageConfig config;
     private final List<String> problems = new ArrayList<>();
+    private final Optional<DiskDirectory> namedCache;
     private final Optional<Path> cacheDirectory;
     private final DataSetCache cache;
     private final List<LocalDisk> disks;
@@ -46,9 +46,11 @@ final class StorageAssembly {
         this.agent = agent;
         this.config = set(agent.config().storage());
         Path launcher = agent.data("lib").resolve(Spawner.LAUNCHER).toAbsolutePath();
+        this.namedCache =
+                set(config.dataSetDir()).isEmpty() ? Optional.empty() : own(set(config.dataSetDir()), "datasets");
         this.cacheDirectory = set(config.dataSetDir()).isEmpty()
                 ? Optional.of(agent.dataDir().path().toRealPath().resolve("datasets"))
-                : own(set(config.dataSetDir()), "datasets");
+                : namedCache.map(DiskDirectory::path);
         this.cache = new DataSetCache(
                 new DataSetCache.Settings(
                         cacheDirectory.orElse(agent.data("datasets")), cacheBytes(), launcher, ROOM_PATIENCE),
@@ -60,7 +62,7 @@ final class StorageAssembly {
     }
 
     /** Several agents of one machine may name the same path. */
-    private Optional<Path> own(String parent, String purpose) {
+    private Optional<DiskDirectory> own(String parent, String purpose) {
         try {
             return Optional.of(DiskDirectory.create(
                     Path.of(parent),
@@ -85,36 +87,32 @@ final class StorageAssembly {
     }
 
     private List<LocalDisk> openDisks() throws IOException {
-        Map<String, Path> roots = new TreeMap<>();
+        Map<String, DiskDirectory> roots = new TreeMap<>();
         List<DiskSizes.Request> requests = new ArrayList<>();
         for (StorageConfig.Disk disk : set(config.disks())) {
-            Optional<Path> root = own(set(disk.path()), "tasks");
+            Optional<DiskDirectory> root = own(set(disk.path()), "tasks");
             if (root.isPresent()) {
                 roots.put(set(disk.name()), root.get());
                 requests.add(new DiskSizes.Request(
                         set(disk.name()),
-                        fileSystem(root.get()),
-                        usableBytes(root.get()),
-                        hasCache(root.get()) ? cacheBytes() : 0,
+                        DiskDirectory.fileSystemOf(root.get().path()),
+                        usableBytes(root.get().path()),
+                        hasCache(root.get().path()) ? cacheBytes() : 0,
                         StorageConfig.bytes("disks.size", disk.size())));
             }
         }
         Map<String, Long> sizes = DiskSizes.of(requests);
         List<LocalDisk> opened = new ArrayList<>();
-        for (Map.Entry<String, Path> root : roots.entrySet()) {
-            Optional<ProjectQuotas> quotas = ProjectQuotas.of(root.getValue());
+        for (Map.Entry<String, DiskDirectory> root : roots.entrySet()) {
+            Optional<ProjectQuotas> quotas = ProjectQuotas.of(root.getValue().path());
             LOG.info(
                     "Disk {} at {} has {} quotas",
                     root.getKey(),
-                    root.getValue(),
+                    root.getValue().path(),
                     quotas.isPresent() ? "project" : "no");
             opened.add(new LocalDisk(root.getKey(), root.getValue(), quotas, set(sizes.get(root.getKey()))));
         }
         return opened;
-    }
-
-    private static Object fileSystem(Path path) throws IOException {
-        return Files.getAttribute(path, "unix:dev");
     }
 
     /** The size does not depend on what is stored now, so that it is the same after each restart. */
@@ -125,7 +123,8 @@ final class StorageAssembly {
     }
 
     private boolean hasCache(Path root) throws IOException {
-        return cacheDisk().isPresent() && fileSystem(cacheDisk().get()).equals(fileSystem(root));
+        return cacheDisk().isPresent()
+                && DiskDirectory.fileSystemOf(cacheDisk().get()).equals(DiskDirectory.fileSystemOf(root));
     }
 
     /** Returns the machine with the named disks in place of its block devices, if there are any. */
@@ -140,9 +139,7 @@ final class StorageAssembly {
 
     /** Returns the directories outside {@code dataDir} of which a task may see only its own part. */
     List<Path> hidden() {
-        return Stream.concat(
-                        disks.stream().map(LocalDisk::root),
-                        cacheDirectory.filter(any -> !set(config.dataSetDir()).isEmpty()).stream())
+        return Stream.concat(disks.stream().map(LocalDisk::root), namedCache.map(DiskDirectory::path).stream())
                 .toList();
     }
 
@@ -150,6 +147,9 @@ final class StorageAssembly {
         DataSetStage.Views views = task -> {
             if (cacheDirectory.isEmpty()) {
                 throw new IOException("no disk for data sets: " + problems.get(0));
+            }
+            if (namedCache.isPresent()) {
+                namedCache.get().restore();
             }
             return TaskView.of(settings, task);
         };

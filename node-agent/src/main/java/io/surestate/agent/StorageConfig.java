@@ -27,6 +27,7 @@ public record StorageConfig(
         @Nullable String dataSetCacheSize) {
     static final StorageConfig DEFAULT = new StorageConfig(null, null, null);
     private static final int DISKS_MAX = 64;
+    private static final String NAME_DEFAULT = "; without the key name, it is the last part of the path";
 
     /**
      * One local disk.
@@ -42,7 +43,11 @@ public record StorageConfig(
         public Disk {
             path = absolute("disks.path", path == null ? "" : path);
             name = name == null ? path.substring(path.lastIndexOf('/') + 1) : name;
-            require(name.matches("[A-Za-z0-9._-]{1,63}"), "disks.name", name, "up to 63 letters, digits and ._-");
+            require(
+                    name.matches("[A-Za-z0-9._-]{1,63}"),
+                    "disks.name",
+                    name,
+                    "up to 63 letters, digits and ._-" + NAME_DEFAULT);
             size = size == null ? "" : size;
             require(
                     size.isEmpty() || Quantity.memoryBytes("storage.disks.size", size) > 0,
@@ -60,7 +65,11 @@ public record StorageConfig(
         Set<String> paths = new HashSet<>();
         for (Disk disk : disks) {
             require(paths.add(set(disk.path())), "disks.path", set(disk.path()), "each path once");
-            require(names.add(set(disk.name())), "disks.name", set(disk.name()), "a name that no other disk has");
+            require(
+                    names.add(set(disk.name())),
+                    "disks.name",
+                    set(disk.name()),
+                    "a name that no other disk has" + NAME_DEFAULT);
         }
         dataSetDir = dataSetDir == null || dataSetDir.isEmpty() ? "" : absolute("dataSetDir", dataSetDir);
         dataSetCacheSize = dataSetCacheSize == null ? "" : dataSetCacheSize;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Hello;
@@ -99,6 +100,36 @@ class LocalDisksTest {
         leader.want(on("unmounted", 1, "true"));
         program.awaitState("a-1", TaskState.TASK_STATE_FAILED);
         assertThat(leader.report("a-1").getEndCode()).isEqualTo(EndCode.END_CODE_STORAGE_FAILED);
+    }
+
+    @Test
+    void aDiskThatWasCleanedIsUsedAgain() throws IOException {
+        awaitCondition("unmounted is no directory");
+        Files.delete(home("fast", ""));
+        leader.want(on("fast", 1, "touch $SURESTATE_STORAGE_DIR/file"));
+
+        await("its end", () -> TaskStates.isFinal(leader.state("a-1")));
+        assertThat(leader.state("a-1")).isEqualTo(TaskState.TASK_STATE_SUCCEEDED);
+    }
+
+    @Test
+    void aDiskThatIsReplacedByAnotherFileSystemIsNotWrittenTo() throws IOException {
+        assumeTrue(Files.isWritable(Path.of("/dev/shm")), "needs a second file system");
+        awaitCondition("unmounted is no directory");
+        Path other = Files.createTempDirectory(Path.of("/dev/shm"), "disk");
+        try {
+            Files.delete(home("fast", ""));
+            Files.delete(root.resolve("fast"));
+            Files.createSymbolicLink(root.resolve("fast"), other);
+            leader.want(on("fast", 1, "true"));
+
+            program.awaitState("a-1", TaskState.TASK_STATE_FAILED);
+            assertThat(leader.report("a-1").getReason()).contains("fast is on another file system");
+            awaitCondition("fast is on another file system");
+            assertThat(other).isEmptyDirectory();
+        } finally {
+            DurableFiles.removeTree(other);
+        }
     }
 
     @Test

@@ -8,13 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
-/** Makes the agent's own directory below a path that the operator has named. Stateless; may block. */
-public final class DiskDirectory {
-    private DiskDirectory() {}
-
-    /** Returns the real path of the directory, which others can only pass through. */
-    public static Path create(Path parent, String name) throws IOException {
+/**
+ * The agent's own directory below a path that the operator has named. Others can only pass through it. Every call may block.
+ *
+ * @param path is its real path
+ * @param fileSystem identifies the file system on which the operator's path lay when the directory was made
+ */
+public record DiskDirectory(Path path, Object fileSystem) {
+    /** Makes the directory, unless an earlier agent has made it. */
+    public static DiskDirectory create(Path parent, String name) throws IOException {
         if (MountTable.read().shareOf(parent).isPresent()) {
             throw new IOException(parent + " is on a shared file system (expected: a local disk)");
         }
@@ -38,6 +42,21 @@ public final class DiskDirectory {
             throw new IOException(
                     parent + " is not writable (expected: a directory that the agent's account can write)", denied);
         }
-        return own;
+        return new DiskDirectory(own, fileSystemOf(parent));
+    }
+
+    /** Makes the directory again if somebody has cleaned the disk, but not below the mount point of a disk that is gone. */
+    public void restore() throws IOException {
+        Path parent = Objects.requireNonNull(path.getParent());
+        if (Files.isDirectory(parent) && !fileSystem.equals(fileSystemOf(parent))) {
+            throw new IOException(parent
+                    + " is on another file system now (expected: the disk that was there when the agent started)");
+        }
+        var unused = create(parent, String.valueOf(path.getFileName()));
+    }
+
+    /** Returns a value that is equal for the paths of one file system. */
+    public static Object fileSystemOf(Path path) throws IOException {
+        return Files.getAttribute(path, "unix:dev");
     }
 }
