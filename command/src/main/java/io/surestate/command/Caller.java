@@ -43,6 +43,12 @@ public interface Caller {
         return ThisProcess.status(file);
     }
 
+    /** Returns the real path of a symbolic link's target, or else the path itself. */
+    default Path followLink(Path file) {
+        requireLocal(file);
+        return ThisProcess.followLink(file);
+    }
+
     /** Returns the first bytes of a file. {@code /proc/self} is the caller. */
     default byte[] read(Path file, int bytesMax) throws IOException {
         return ThisProcess.read(file, bytesMax);

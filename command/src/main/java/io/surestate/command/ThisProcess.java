@@ -71,6 +71,14 @@ final class ThisProcess {
         }
     }
 
+    static Path followLink(Path file) {
+        try {
+            return Files.isSymbolicLink(file) ? file.toRealPath() : file;
+        } catch (IOException dangling) {
+            return file;
+        }
+    }
+
     static byte[] read(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(bytesMax);

@@ -2,8 +2,6 @@ package io.surestate.command.input;
 
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.util.Map;
@@ -44,18 +42,11 @@ public record Submitter(
         Path result = path.startsWith("/") ? Path.of("/") : directory;
         for (Path part : Path.of(path)) {
             boolean leavesNamedPart = part.toString().equals("..") && !directory.startsWith(result);
-            result = (leavesNamedPart ? targetOf(result) : result).resolve(part).normalize();
+            result = (leavesNamedPart ? caller.followLink(result) : result)
+                    .resolve(part)
+                    .normalize();
         }
         return result.toString();
-    }
-
-    private Path targetOf(Path file) {
-        caller.requireLocal(file);
-        try {
-            return Files.isSymbolicLink(file) ? file.toRealPath() : file;
-        } catch (IOException dangling) {
-            return file;
-        }
     }
 
     /** Asks the kernel, since a lookup in DNS can take seconds. */
