@@ -46,7 +46,7 @@ public record DiskDirectory(Path path, Object fileSystem) {
     }
 
     /** Makes the directory again if somebody has cleaned the disk, but not below the mount point of a disk that is gone. */
-    public void restore() throws IOException {
+    public synchronized void restore() throws IOException {
         Path parent = Objects.requireNonNull(path.getParent());
         if (Files.isDirectory(parent) && !fileSystem.equals(fileSystemOf(parent))) {
             throw new IOException(parent
