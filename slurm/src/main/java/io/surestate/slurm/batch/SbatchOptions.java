@@ -39,21 +39,12 @@ public final class SbatchOptions {
             if (directive.words().equals(List.of("hetjob")) || directive.words().equals(List.of("packjob"))) {
                 inScript.add(new SlurmOptions(SBATCH));
             } else if (line.operands().isEmpty()) {
-                addLine(inScript.get(inScript.size() - 1), line, directive);
+                inScript.get(inScript.size() - 1).addLine(line);
             } else {
                 throw Values.bad(directive.where(), line.operands().get(0), "an option, or # before a comment");
             }
         }
         return mergeComponents(inScript, SBATCH, commandLine, submitter);
-    }
-
-    /** A later line replaces the values of earlier ones, as in Slurm, but adds to their data sets. */
-    private static void addLine(SlurmOptions earlier, SlurmOptions line, Script.Directive directive) {
-        earlier.get(JobOption.DATA_SET)
-                .filter(before -> !before.isEmpty())
-                .flatMap(before -> line.get(JobOption.DATA_SET).map(more -> before + "," + more))
-                .ifPresent(all -> line.put(JobOption.DATA_SET, all, directive.where() + ": "));
-        earlier.putAll(line);
     }
 
     /** The command line wins over {@code SALLOC_*} variables. */

@@ -11,10 +11,16 @@ enum Argument {
     /** The option needs a value, and the last one counts. */
     REQUIRED,
     /** The option needs a list, to which each repetition adds. */
-    LIST;
+    LIST,
+    /** The option needs a list, to which a later line of a script adds too. */
+    SCRIPT_LIST;
+
+    boolean isList() {
+        return this == LIST || this == SCRIPT_LIST;
+    }
 
     boolean needsValue() {
-        return this == REQUIRED || this == LIST;
+        return this == REQUIRED || isList();
     }
 
     boolean takesValue() {

@@ -166,7 +166,7 @@ public final class JobOption {
     public static final Option STALL_PATTERN =
             TABLE.value("stall-pattern").variable(COMMAND).inHelp(SBATCH).components(COMMON);
     public static final Option DATA_SET =
-            TABLE.list("data-set").variable(COMMAND).inHelp(SBATCH);
+            TABLE.scriptList("data-set").variable(COMMAND).inHelp(SBATCH);
     public static final Option ATTEMPTS =
             TABLE.value("attempts").only(SBATCH).variable(COMMAND).inHelp().components(COMMON);
     public static final Option SAVES_STATE = TABLE.optional("saves-state")

@@ -160,13 +160,11 @@ public final class OptionSyntax {
     private static void set(Option option, String value, String where, SlurmOptions options) {
         if (option.argument() == Argument.COUNTED) {
             options.put(option, Integer.toString(options.count(option).orElse(0) + 1), where);
-            return;
+        } else if (option.argument().isList()) {
+            options.append(option, value, where);
+        } else {
+            options.put(option, value, where);
         }
-        String earlier = options.get(option)
-                .filter(list -> option.argument() == Argument.LIST)
-                .map(list -> list + ",")
-                .orElse("");
-        options.put(option, earlier + value, where);
     }
 
     private static String nextValue(Option option, Deque<String> rest, String where) {

@@ -35,6 +35,10 @@ final class OptionTable {
         return add(Argument.LIST, name, aliases);
     }
 
+    Option scriptList(String name, String... aliases) {
+        return add(Argument.SCRIPT_LIST, name, aliases);
+    }
+
     /** Declares an option that the command's code sets, and that the parser does not know. */
     Option internal(String name) {
         return add(new Option(name, Argument.OPTIONAL, List.of(), commands).hidden());

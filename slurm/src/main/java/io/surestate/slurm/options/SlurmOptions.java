@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -65,6 +66,10 @@ public final class SlurmOptions {
         values.put(option, new Given(value, where));
     }
 
+    void append(Option list, String items, String where) {
+        put(list, get(list).map(earlier -> earlier + ",").orElse("") + items, where);
+    }
+
     /** Takes the options that were not given, in any form, from their variables of this scope, in alphabetical order. */
     public void addDefaults(Map<String, String> environment, VariableScope scope) {
         new TreeMap<>(syntax.variables(scope)).forEach((variable, option) -> {
@@ -80,9 +85,27 @@ public final class SlurmOptions {
     }
 
     public void putAll(SlurmOptions later) {
+        merge(later, option -> false);
+    }
+
+    /** A later line of a script replaces earlier values, as in Slurm, except for the lists that are declared to add up. */
+    public void addLine(SlurmOptions line) {
+        merge(
+                line,
+                option -> option.argument() == Argument.SCRIPT_LIST
+                        && !get(option).orElse("").isEmpty());
+    }
+
+    private void merge(SlurmOptions later, Predicate<Option> addsUp) {
         files = files.or(() -> later.files);
         conflicts.addAll(later.conflicts);
-        later.values.forEach((option, given) -> put(option, given.value(), given.where()));
+        later.values.forEach((option, given) -> {
+            if (addsUp.test(option)) {
+                append(option, given.value(), given.where());
+            } else {
+                put(option, given.value(), given.where());
+            }
+        });
     }
 
     /** Returns a warning for each option that one of its alternatives replaced. */
