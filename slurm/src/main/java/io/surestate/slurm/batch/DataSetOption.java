@@ -7,11 +7,15 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads {@code --data-set}, which {@code ssctl} and {@code sbatch} share. */
 public final class DataSetOption {
     public static final String SYNTAX = "NAME=PATH@VERSION";
+
+    /** The shell does not expand a {@code ~} within an option's word. */
+    private static final Pattern HOME_OR_URL = Pattern.compile("~|[A-Za-z][A-Za-z0-9+.-]*://");
 
     private DataSetOption() {}
 
@@ -29,9 +33,13 @@ public final class DataSetOption {
         if (equals < 1 || at <= equals + 1 || at == text.length() - 1) {
             throw Values.bad("--data-set", text, SYNTAX + ", such as weights=/models/llama@v3");
         }
+        String path = text.substring(equals + 1, at);
+        if (HOME_OR_URL.matcher(path).lookingAt()) {
+            throw Values.bad("--data-set", path, "a path on shared storage, which is no URL and does not begin with ~");
+        }
         return DataSet.newBuilder()
                 .setName(text.substring(0, equals))
-                .setPath(submitter.absolute(text.substring(equals + 1, at)))
+                .setPath(submitter.absolute(path))
                 .setVersion(text.substring(at + 1))
                 .build();
     }

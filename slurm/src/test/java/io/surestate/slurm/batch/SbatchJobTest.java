@@ -127,6 +127,16 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 .containsExactly("d");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"~/model", "~", "~ann/model", "s3://bucket/model", "hf://org/model"})
+    void aDataSetThatNoNodeCouldOpenIsRefused(String path) {
+        level = FeatureLevels.DATA_SETS;
+
+        assertThatThrownBy(() -> translate("#SBATCH --data-set=w=" + path + "@1"))
+                .hasMessageContaining(path)
+                .hasMessageContaining("a path on shared storage");
+    }
+
     private JobSpec translate(String lines, String... commandLine) {
         Submitter submitter =
                 new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warnings::add);
