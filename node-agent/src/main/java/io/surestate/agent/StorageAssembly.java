@@ -19,10 +19,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +39,10 @@ final class StorageAssembly {
     private final StorageConfig config;
     private final List<String> problems = new ArrayList<>();
     private final Optional<DiskDirectory> namedCache;
-    private final Optional<Path> cacheDirectory;
+
+    /** Is a directory on the file system of the cache, or empty if the named one cannot be used. */
+    private final Optional<Path> cacheDisk;
+
     private final DataSetCache cache;
     private final List<LocalDisk> disks;
     private final Optional<StorageStage> stage;
@@ -48,12 +53,15 @@ final class StorageAssembly {
         Path launcher = agent.data("lib").resolve(Spawner.LAUNCHER).toAbsolutePath();
         this.namedCache =
                 set(config.dataSetDir()).isEmpty() ? Optional.empty() : own(set(config.dataSetDir()), "datasets");
-        this.cacheDirectory = set(config.dataSetDir()).isEmpty()
-                ? Optional.of(agent.dataDir().path().toRealPath().resolve("datasets"))
-                : namedCache.map(DiskDirectory::path);
+        Path dataDir = agent.dataDir().path().toRealPath();
+        this.cacheDisk =
+                set(config.dataSetDir()).isEmpty() ? Optional.of(dataDir) : namedCache.map(DiskDirectory::path);
         this.cache = new DataSetCache(
                 new DataSetCache.Settings(
-                        cacheDirectory.orElse(agent.data("datasets")), cacheBytes(), launcher, ROOM_PATIENCE),
+                        namedCache.map(DiskDirectory::path).orElse(dataDir.resolve("datasets")),
+                        cacheBytes(),
+                        launcher,
+                        ROOM_PATIENCE),
                 agent.threads().commands());
         this.disks = openDisks();
         this.stage = Optional.of(new StorageStage(
@@ -68,19 +76,18 @@ final class StorageAssembly {
                     Path.of(parent),
                     "surestate-" + purpose + "-" + agent.config().nodeName()));
         } catch (IOException failed) {
-            LOG.error("Disk not used: {}", failed.getMessage());
-            problems.add(String.valueOf(failed.getMessage()));
+            leaveOut(String.valueOf(failed.getMessage()));
             return Optional.empty();
         }
     }
 
-    /** Returns a directory that exists on the file system of the cache. */
-    private Optional<Path> cacheDisk() {
-        return cacheDirectory.map(Path::getParent);
+    private void leaveOut(String reason) {
+        LOG.error("Disk not used: {}", reason);
+        problems.add(reason);
     }
 
     private long cacheBytes() {
-        return cacheDisk()
+        return cacheDisk
                 .map(disk -> StorageConfig.bytes("dataSetCacheSize", config.dataSetCacheSize())
                         .orElse((disk.toFile().getTotalSpace() / 2) >> 20 << 20))
                 .orElse(0L);
@@ -88,10 +95,14 @@ final class StorageAssembly {
 
     private List<LocalDisk> openDisks() throws IOException {
         Map<String, DiskDirectory> roots = new TreeMap<>();
+        Map<Path, String> names = new HashMap<>();
         List<DiskSizes.Request> requests = new ArrayList<>();
         for (StorageConfig.Disk disk : set(config.disks())) {
             Optional<DiskDirectory> root = own(set(disk.path()), "tasks");
-            if (root.isPresent()) {
+            Optional<String> same = root.map(own -> names.putIfAbsent(own.path(), set(disk.name())));
+            if (same.isPresent()) {
+                leaveOut(disk.path() + " is the disk " + same.get() + " (expected: each directory once)");
+            } else if (root.isPresent()) {
                 roots.put(set(disk.name()), root.get());
                 requests.add(new DiskSizes.Request(
                         set(disk.name()),
@@ -123,8 +134,8 @@ final class StorageAssembly {
     }
 
     private boolean hasCache(Path root) throws IOException {
-        return cacheDisk().isPresent()
-                && DiskDirectory.fileSystemOf(cacheDisk().get()).equals(DiskDirectory.fileSystemOf(root));
+        return cacheDisk.isPresent()
+                && DiskDirectory.fileSystemOf(cacheDisk.get()).equals(DiskDirectory.fileSystemOf(root));
     }
 
     /** Returns the machine with the named disks in place of its block devices, if there are any. */
@@ -139,13 +150,16 @@ final class StorageAssembly {
 
     /** Returns the directories outside {@code dataDir} of which a task may see only its own part. */
     List<Path> hidden() {
-        return Stream.concat(disks.stream().map(LocalDisk::root), namedCache.map(DiskDirectory::path).stream())
-                .toList();
+        return directories().map(DiskDirectory::path).toList();
+    }
+
+    private Stream<DiskDirectory> directories() {
+        return Stream.concat(disks.stream().map(LocalDisk::directory), namedCache.stream());
     }
 
     List<TaskStage> stages(DriverSettings settings) {
         DataSetStage.Views views = task -> {
-            if (cacheDirectory.isEmpty()) {
+            if (cacheDisk.isEmpty()) {
                 throw new IOException("no disk for data sets: " + problems.get(0));
             }
             if (namedCache.isPresent()) {
@@ -160,12 +174,18 @@ final class StorageAssembly {
 
     void watchCondition(MonitoringAssembly node) {
         if (!config.equals(StorageConfig.DEFAULT)) {
-            node.watch(
-                    CONDITION,
-                    () -> stage.map(StorageStage::problem)
-                            .filter(removal -> !removal.isEmpty())
-                            .orElse(String.join("; ", problems)));
+            node.watch(CONDITION, this::problem);
         }
+    }
+
+    private String problem() {
+        return Stream.of(
+                        stage.map(StorageStage::problem).stream(),
+                        directories().map(DiskDirectory::problem),
+                        problems.stream())
+                .flatMap(reasons -> reasons)
+                .filter(reason -> !reason.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     long usedBytes(String allocationId) {

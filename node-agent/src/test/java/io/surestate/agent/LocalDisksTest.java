@@ -133,6 +133,33 @@ class LocalDisksTest {
     }
 
     @Test
+    void aCacheWhoseDiskIsGoneRaisesTheCondition() throws IOException {
+        Path disk = Files.createDirectory(root.resolve("cache"));
+        program.kill();
+        program.start("storage: {dataSetDir: " + disk + "}\n");
+        leader.want(reading("1", 1, "true"));
+        program.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
+        Files.move(disk, root.resolve("elsewhere"));
+
+        leader.want(reading("1", 2, "true"));
+
+        program.awaitState("a-2", TaskState.TASK_STATE_FAILED);
+        awaitCondition("cache is no directory");
+    }
+
+    @Test
+    void aSecondNameOfADiskIsLeftOut() throws IOException {
+        Files.createSymbolicLink(root.resolve("alias"), root.resolve("fast"));
+        program.kill();
+        program.start("storage: {disks: [{path: %1$s/fast}, {path: %1$s/alias}]}\n".formatted(root));
+
+        awaitCondition("alias is the disk fast");
+        assertThat(leader.hellos.get(leader.hellos.size() - 1).getSpec().getStorageList())
+                .extracting(disk -> disk.getName())
+                .containsExactly("fast");
+    }
+
+    @Test
     void aDirectoryOutlastsTheAgentAndIsGoneAtTheFinalReport() throws IOException {
         leader.want(on(
                 "hdd",

@@ -1,6 +1,7 @@
 package io.surestate.agent.storage;
 
 import io.surestate.agent.files.MountTable;
+import io.surestate.agent.host.ExplainedException;
 import io.surestate.agent.launch.TaskDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -10,49 +11,81 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/**
- * The agent's own directory below a path that the operator has named. Others can only pass through it. Every call may block.
- *
- * @param path is its real path
- * @param fileSystem identifies the file system on which the operator's path lay when the directory was made
- */
-public record DiskDirectory(Path path, Object fileSystem) {
-    /** Makes the directory, unless an earlier agent has made it. */
+/** The agent's own directory below a path that the operator has named. Others can only pass through it. Thread-safe. */
+public final class DiskDirectory {
+    private final Path path;
+
+    /** Identifies the file system on which the operator's path lay when the agent started. */
+    private final Object fileSystem;
+
+    private volatile String problem = "";
+
+    private DiskDirectory(Path path, Object fileSystem) {
+        this.path = path;
+        this.fileSystem = fileSystem;
+    }
+
+    /** Makes the directory, unless an earlier agent has made it. It may block. */
     public static DiskDirectory create(Path parent, String name) throws IOException {
         if (MountTable.read().shareOf(parent).isPresent()) {
             throw new IOException(parent + " is on a shared file system (expected: a local disk)");
         }
-        if (!Files.isDirectory(parent)) {
-            throw new IOException(parent + " is no directory (expected: one on a mounted disk)");
-        }
-        Path own = parent.toRealPath().resolve(name);
+        requireDirectory(parent);
+        DiskDirectory directory = new DiskDirectory(parent.toRealPath().resolve(name), fileSystemOf(parent));
+        directory.make();
+        return directory;
+    }
+
+    /** Returns the real path. */
+    public Path path() {
+        return path;
+    }
+
+    /** Returns why the last {@link #restore} failed, or an empty text. */
+    public String problem() {
+        return problem;
+    }
+
+    /** Makes the directory again if somebody has cleaned the disk, but not below the mount point of a disk that is gone. It may block. */
+    public synchronized void restore() throws IOException {
         try {
-            if (!Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
+            make();
+            problem = "";
+        } catch (IOException failed) {
+            problem = ExplainedException.explain(failed);
+            throw failed;
+        }
+    }
+
+    private void make() throws IOException {
+        Path parent = Objects.requireNonNull(path.getParent());
+        requireDirectory(parent);
+        if (!fileSystem.equals(fileSystemOf(parent))) {
+            throw new IOException(parent
+                    + " is on another file system now (expected: the disk that was there when the agent started)");
+        }
+        try {
+            if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                 Files.createDirectory(
-                        own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
             // The parent may be open to all, as /tmp is.
-            if (!Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)
-                    || !Files.getOwner(own).equals(Files.getOwner(Path.of("/proc/self")))) {
+            if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                    || !Files.getOwner(path).equals(Files.getOwner(Path.of("/proc/self")))) {
                 throw new IOException(
-                        own + " was not made by the agent (expected: absent, or a directory of its account)");
+                        path + " was not made by the agent (expected: absent, or a directory of its account)");
             }
-            TaskDirectory.letPass(own);
+            TaskDirectory.letPass(path);
         } catch (AccessDeniedException denied) {
             throw new IOException(
                     parent + " is not writable (expected: a directory that the agent's account can write)", denied);
         }
-        return new DiskDirectory(own, fileSystemOf(parent));
     }
 
-    /** Makes the directory again if somebody has cleaned the disk, but not below the mount point of a disk that is gone. */
-    public synchronized void restore() throws IOException {
-        Path parent = Objects.requireNonNull(path.getParent());
-        if (Files.isDirectory(parent) && !fileSystem.equals(fileSystemOf(parent))) {
-            throw new IOException(parent
-                    + " is on another file system now (expected: the disk that was there when the agent started)");
+    private static void requireDirectory(Path parent) throws IOException {
+        if (!Files.isDirectory(parent)) {
+            throw new IOException(parent + " is no directory (expected: one on a mounted disk)");
         }
-        var unused = create(parent, String.valueOf(path.getFileName()));
     }
 
     /** Returns a value that is equal for the paths of one file system. */

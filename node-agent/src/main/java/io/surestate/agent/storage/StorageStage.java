@@ -2,7 +2,6 @@ package io.surestate.agent.storage;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.host.Accounts;
-import io.surestate.agent.host.ExplainedException;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.PrestartStage;
@@ -39,9 +38,6 @@ public final class StorageStage extends PrestartStage {
 
     /** Holds, by allocation, why its directory could not be removed. */
     private final ConcurrentNavigableMap<String, String> failures = new ConcurrentSkipListMap<>();
-
-    /** Holds, by disk, why the last task could not use it. */
-    private final ConcurrentNavigableMap<String, String> unusable = new ConcurrentSkipListMap<>();
 
     /** Takes an executor that has a thread for each measurement and removal. */
     public StorageStage(List<LocalDisk> disks, Path tasksDir, Executor workers) {
@@ -106,22 +102,12 @@ public final class StorageStage extends PrestartStage {
                 .findFirst()
                 .orElseThrow(() -> new IOException(Names.message(
                         "storage", held.getStorage(), "a usable one of storage.disks of this node's agent")));
-        restore(disk);
+        disk.directory().restore();
         Scratch scratch = new Scratch(disk, launch.allocationId());
         long limitBytes = Scratch.limitFor(held.getBytes());
         scratch.create(limitBytes, Accounts.Numbers.of(launch.workDirectory()));
         meter.watch(scratch, limitBytes);
         launch.addDirectory(TaskPaths.STORAGE_VARIABLE, scratch.directory(), IN_CONTAINER, false);
-    }
-
-    private void restore(LocalDisk disk) throws IOException {
-        try {
-            disk.directory().restore();
-            unusable.remove(disk.name());
-        } catch (IOException failed) {
-            unusable.put(disk.name(), ExplainedException.explain(failed));
-            throw failed;
-        }
     }
 
     @Override
@@ -152,11 +138,11 @@ public final class StorageStage extends PrestartStage {
         }
     }
 
-    /** Describes a removal that fails or a disk that is gone, or returns an empty text. Any thread may call this. */
+    /** Describes a removal that fails, or returns an empty text. Any thread may call this. */
     public String problem() {
         return Optional.ofNullable(failures.firstEntry())
                 .map(first ->
                         "the directory of allocation " + first.getKey() + " cannot be removed: " + first.getValue())
-                .orElseGet(() -> String.join("; ", unusable.values()));
+                .orElse("");
     }
 }
