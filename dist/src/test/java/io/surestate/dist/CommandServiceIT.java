@@ -74,6 +74,19 @@ class CommandServiceIT {
     }
 
     @Test
+    void theParentOfAPrivateLinkIsThatOfItsTarget() {
+        try {
+            String job = host.succeed(as(ALICE, """
+                    mkdir -p real/deep real/work; ln -s real/deep link
+                    ssctl job get $(sbatch --parsable --hold --chdir link/../work --wrap true) -o json"""));
+
+            assertThat(job).contains("/" + ALICE + "/real/work\"");
+        } finally {
+            host.stopResidents();
+        }
+    }
+
+    @Test
     void itServesCallsFromOtherProcessAndMountNamespaces() {
         assumeTrue(host.run("unshare -mpf true").exit() == 0, "no namespaces here");
 
