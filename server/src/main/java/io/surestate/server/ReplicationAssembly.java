@@ -109,7 +109,7 @@ final class ReplicationAssembly implements AutoCloseable {
         joinState = new JoinState(config, dataDir, core.log(), startLog, views, threads::fault);
         ServerRegistry.Identity self = new ServerRegistry.Identity(
                 config.clusterId(), config.self().voter(), Version.current(), config.exposed());
-        servers = new ServerRegistry(self, core.log(), views, channels, joinState);
+        servers = new ServerRegistry(self, core.log(), ratis().membership(), views, channels, joinState);
         membership = new MembershipMonitor(servers, dataDir::voted, threads::fault);
         leaderMonitor = new LeaderMonitor(
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.server.datadir.FirstStart;
-import io.surestate.server.replication.log.RemovedException;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.testkit.cluster.Api;
@@ -46,9 +45,13 @@ class InterruptedRemovalTest {
             cluster.stop(staying);
             assertThat(log.membership().remove("s" + (removed + 1))).failsWithin(SOON);
             assertThat(log.membership().isCommitted()).isFalse();
+            // Another leader could undo the removal, so that server is still listed, and does not exit.
+            InProcessSsctl ssctl = new InProcessSsctl(
+                    directory, Map.of("SSCTL_SERVER", layout.endpoint(leader).toString()));
+            assertThat(ssctl.succeed("server list"))
+                    .contains(layout.endpoint(removed).toString());
             cluster.stop(removed);
-            // That server may already have learned of its removal.
-            assertThat(cluster.takeFaults()).allMatch(RemovedException.class::isInstance);
+            assertThat(cluster.takeFaults()).isEmpty();
             cluster.restart(staying);
             await().atMost(SOON)
                     .until(() -> log.leadership().leading() && log.membership().isCommitted());
@@ -56,10 +59,7 @@ class InterruptedRemovalTest {
 
             Files.move(layout.config(removed).dataDir(), directory.resolve("removed"));
             cluster.startAlone(removed, FirstStart.JOIN);
-            new InProcessSsctl(
-                            directory,
-                            Map.of("SSCTL_SERVER", layout.endpoint(leader).toString()))
-                    .succeed("server add --timeout 2m " + layout.endpoint(removed));
+            ssctl.succeed("server add --timeout 2m " + layout.endpoint(removed));
 
             assertThat(log.voters()).extracting(Voter::id).containsExactly("s1", "s2", "s3");
         }

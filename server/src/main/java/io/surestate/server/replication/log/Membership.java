@@ -1,5 +1,6 @@
 package io.surestate.server.replication.log;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,4 +22,7 @@ public interface Membership {
 
     /** Returns whether the newest configuration is committed and final. Until then, another leader may undo it. */
     boolean isCommitted();
+
+    /** Returns the servers that the newest configuration removes, for as long as another leader may undo that. Any server can tell. */
+    List<Voter> leaving();
 }

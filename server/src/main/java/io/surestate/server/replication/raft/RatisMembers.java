@@ -157,6 +157,20 @@ final class RatisMembers implements Membership {
         }
     }
 
+    /** A leader appends the final configuration only after the joint one is committed, so only that has such servers. */
+    @Override
+    public List<Voter> leaving() {
+        try {
+            RaftConfiguration newest = server.getDivision(groupId).getRaftConf();
+            return newest.getPreviousPeers().stream()
+                    .filter(peer -> !newest.getCurrentPeers().contains(peer))
+                    .map(this::toVoter)
+                    .toList();
+        } catch (IOException notThereYet) {
+            return List.of();
+        }
+    }
+
     private CompletableFuture<Void> change(List<RaftPeer> from, List<RaftPeer> to) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId,

@@ -14,6 +14,7 @@ import io.surestate.api.v1.WelcomeResponse;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.Membership;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.replication.peer.FutureReply;
@@ -33,6 +34,7 @@ public final class ServerRegistry {
 
     private final Identity self;
     private final ReplicatedLog log;
+    private final Membership membership;
     private final Views views;
     private final ServerChannels channels;
     private final Part part;
@@ -49,9 +51,11 @@ public final class ServerRegistry {
         boolean wasVoter();
     }
 
-    public ServerRegistry(Identity self, ReplicatedLog log, Views views, ServerChannels channels, Part part) {
+    public ServerRegistry(
+            Identity self, ReplicatedLog log, Membership membership, Views views, ServerChannels channels, Part part) {
         this.self = self;
         this.log = log;
+        this.membership = membership;
         this.views = views;
         this.channels = channels;
         this.part = part;
@@ -92,9 +96,13 @@ public final class ServerRegistry {
         return answer(List.of(myself()));
     }
 
-    /** Itself first; those that do not answer are UNREACHABLE. */
+    /**
+     * Lists this server first, and those that do not answer as UNREACHABLE. A server is listed until its removal is committed, because
+     * it exits once a leader omits it.
+     */
     CompletableFuture<ListServersResponse> all() {
-        List<CompletableFuture<Server>> others = log.voters().stream()
+        List<CompletableFuture<Server>> others = Stream.concat(log.voters().stream(), membership.leaving().stream())
+                .distinct()
                 .filter(voter -> !voter.id().equals(self.addresses().id()))
                 .map(this::check)
                 .toList();

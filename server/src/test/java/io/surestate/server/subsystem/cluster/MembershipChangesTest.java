@@ -7,6 +7,7 @@ import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.replication.log.Membership;
 import io.surestate.server.replication.log.Voter;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,11 @@ class MembershipChangesTest {
             @Override
             public CompletableFuture<String> transferLeadership() {
                 throw new AssertionError();
+            }
+
+            @Override
+            public List<Voter> leaving() {
+                return List.of();
             }
 
             @Override
