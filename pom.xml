@@ -4,7 +4,7 @@
 
   <groupId>io.surestate</groupId>
   <artifactId>surestate-parent</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Surestate</name>
   <description>The cluster-state daemon for AI supernodes</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.surestate</groupId>
     <artifactId>surestate-parent</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
 
   <artifactId>surestate-testkit</artifactId>

@@ -16,5 +16,5 @@ surestate_login_hosts:
     login-1:
 all:
   vars:
-    surestate_version: 0.8.0
+    surestate_version: 0.9.0
     surestate_packages: "{{ inventory_dir }}/packages"

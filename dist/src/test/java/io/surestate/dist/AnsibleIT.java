@@ -33,7 +33,7 @@ class AnsibleIT {
             surestate_agents:
               hosts: {h4: {}}
             """;
-    private static final String VERSION = "0.8.0";
+    private static final String VERSION = "0.9.0";
     private static final String NEXT = VERSION + "+1";
 
     @TempDir

@@ -106,7 +106,7 @@ class PlatformsIT {
                     - debug: {msg: "{{ (surestate_format.install + [surestate_format.no_recommends]) | join(' ') }}"}
                 """.replace("ROLE", SOURCE + "/conf/ansible/roles/surestate"));
 
-        assertThat(run("ansible-playbook play.yaml -e '{surestate_version: 0.8.0, ansible_facts: {pkg_mgr: " + manager
+        assertThat(run("ansible-playbook play.yaml -e '{surestate_version: 0.9.0, ansible_facts: {pkg_mgr: " + manager
                         + "}}' </dev/null"))
                 .contains("\"msg\": \"" + command);
     }

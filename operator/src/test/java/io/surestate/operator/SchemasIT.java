@@ -63,7 +63,7 @@ class SchemasIT {
             Job     | resources: {devices: [{kind: GUP}]}          | spec.resources.devices[0].kind
             Tenant  | wieght: 3                                    | unknown field "spec.wieght"
             Pool    | maximun: 3                                   | unknown field "spec.maximun"
-            Cluster | version: 0.8.0, servers: 4                   | spec.servers: Unsupported value: 4
+            Cluster | version: 0.9.0, servers: 4                   | spec.servers: Unsupported value: 4
             """)
     void refuses(String kind, String keys, String message) {
         assertThatThrownBy(() -> apply(kind, keys)).hasMessageContaining(message);

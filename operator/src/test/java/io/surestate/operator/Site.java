@@ -35,8 +35,8 @@ import org.awaitility.core.ConditionFactory;
 /** A site is a Kubernetes cluster of three nodes with the operator's chart installed. Its logs stay in {@code target/kubernetes}. */
 final class Site implements AutoCloseable {
     static final String NAMESPACE = "surestate";
-    static final String CURRENT = "0.8.0";
-    static final String PREVIOUS = "0.7.0";
+    static final String CURRENT = "0.9.0";
+    static final String PREVIOUS = "0.8.0";
 
     private static final Path HOME = Path.of("target/kubernetes").toAbsolutePath();
     static final Path BIN = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", "absent"), "kubernetes/bin");
