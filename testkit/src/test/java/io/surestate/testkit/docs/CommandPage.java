@@ -3,7 +3,7 @@ package io.surestate.testkit.docs;
 import io.surestate.agent.AgentMain;
 import io.surestate.cli.Ssctl;
 import io.surestate.server.ServerMain;
-import io.surestate.testkit.compat.CommandOutput;
+import io.surestate.testkit.cluster.CommandOutput;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Arrays;

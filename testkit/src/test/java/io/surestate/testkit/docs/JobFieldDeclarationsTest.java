@@ -9,9 +9,8 @@ import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.Options;
 import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.testkit.example.Repository;
+import io.surestate.testkit.release.Schema;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,10 +40,7 @@ class JobFieldDeclarationsTest {
 
     @Test
     void whatNoReleaseKnowsIsRefusedBelowTheNewestLevel() throws IOException {
-        Set<String> released =
-                Files.readAllLines(Repository.file("testkit/src/test/resources/released/grpc.txt")).stream()
-                        .map(line -> line.replaceFirst(":.* (\\w+) = .*", ".$1"))
-                        .collect(Collectors.toSet());
+        Set<String> released = Schema.released().names();
         Map<String, JobField> added = new TreeMap<>();
         DeclaredField.all().forEach(field -> {
             added.put(field.descriptor().getFullName(), field.declaration());

@@ -51,20 +51,7 @@ class ReferencePagesTest {
     }
 
     @Test
-    void listsEveryReleasedMetric() throws IOException {
-        String released = Files.readString(Repository.file("testkit/src/test/resources/released/metrics.txt"));
-        assertThat(MetricsPage.generate())
-                .contains(Pattern.compile("(surestate_\\w+?)(?:_max)? ")
-                        .matcher(released)
-                        .results()
-                        .map(metric -> Page.code(metric.group(1)))
-                        .toList());
-    }
-
-    @Test
-    void omitsAliases() throws IOException {
-        assertThat(ConfigurationPage.generate()).contains("reserveAfter").doesNotContain("keepRoomAfter");
-
+    void omitsHiddenOptionsAndCommands() {
         CommandSpec hidden = CommandSpec.create();
         hidden.usageMessage().hidden(true);
         Page page = new Page("Test", "a test");

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.CommandOutput;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.compat.CommandOutput;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

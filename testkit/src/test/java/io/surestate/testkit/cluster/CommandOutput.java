@@ -1,4 +1,4 @@
-package io.surestate.testkit.compat;
+package io.surestate.testkit.cluster;
 
 import io.surestate.cli.Ssctl;
 import io.surestate.command.CliContext;
@@ -22,25 +22,15 @@ public record CommandOutput(int code, String out, String err) {
 
     /** With {@code server} to ask, {@code host:port}. */
     public static CommandOutput of(String server, String... arguments) {
-        return of(Map.of("SSCTL_SERVER", server), NO_HOME, arguments);
+        return of(Map.of("SSCTL_SERVER", server), arguments);
     }
 
     /** With these variables, which name the server and the credentials. */
     public static CommandOutput of(Map<String, String> environment, String... arguments) {
-        return of(environment, NO_HOME, arguments);
-    }
-
-    static CommandOutput of(Map<String, String> environment, Path home, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = new Ssctl(context(out, err, environment, home)).run(arguments);
+        int code = new Ssctl(context(out, err, environment, NO_HOME)).run(arguments);
         return new CommandOutput(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-    }
-
-    /** The exit code where the output goes elsewhere. */
-    static int codeOf(OutputStream out, String server, String... arguments) {
-        return new Ssctl(context(out, OutputStream.nullOutputStream(), Map.of("SSCTL_SERVER", server), NO_HOME))
-                .run(arguments);
     }
 
     public static CliContext context(OutputStream out, OutputStream err, Map<String, String> environment, Path home) {
