@@ -411,8 +411,8 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
-      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="attestation",name="tdx"}', values: '1000000+0x30'}
-      - {series: 'surestate_credential_expiry_timestamp_seconds{instance="s1",kind="evidence",name="n1"}', values: '2000000+0x30'}
+      - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s1",kind="attestation",name="tdx"}', values: '1000000+0x30'}
+      - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s1",kind="evidence",name="n1"}', values: '2000000+0x30'}
       - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s2",kind="evidence",name="n1"}', values: '2000000+0x30'}
       - {series: 'surestate_collateral_expiry_timestamp_seconds{instance="s2",kind="evidence",name="n2"}', values: '1000000+0x30'}
       - {series: 'surestate_login_tls_reload_failed{instance="s1",name="l1"}', values: '1+0x30'}

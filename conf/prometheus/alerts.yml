@@ -130,13 +130,13 @@ groups:
           summary: An authority that {{ $labels.instance }} trusts expires within 90 days
           runbook_url: docs/operate/runbook.md#surestateauthorityexpiring
       - alert: SurestateCredentialExpiring
-        expr: max by (kind, name) (surestate_credential_expiry_timestamp_seconds{kind!~"attestation|evidence"}) - time() < 30 * 86400
+        expr: max by (kind, name) (surestate_credential_expiry_timestamp_seconds) - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.kind }} credential of {{ $labels.name }} expires within 30 days
           runbook_url: docs/operate/runbook.md#surestatecredentialexpiring
       - alert: SurestateCollateralExpiring
-        expr: max by (kind, name) (surestate_collateral_expiry_timestamp_seconds or surestate_credential_expiry_timestamp_seconds{kind=~"attestation|evidence"}) - time() < 14 * 86400
+        expr: max by (kind, name) (surestate_collateral_expiry_timestamp_seconds) - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.kind }} collateral of {{ $labels.name }} expires within 14 days

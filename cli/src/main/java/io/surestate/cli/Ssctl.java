@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,9 +31,6 @@ import picocli.CommandLine.Spec;
  * than most commands run; without a match all are built, for help and suggestions. Not thread-safe.
  */
 public final class Ssctl {
-    /** This maps released names and other spellings of commands to the current names. They work but are hidden. */
-    private static final Map<String, String> ALIASES = Map.of("countables", "consumables", "enroll", "enrol");
-
     private final CliContext context;
     private final Connection connection;
 
@@ -111,10 +107,7 @@ public final class Ssctl {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
 
-    private static CommandLine group(Object holder, Map<String, Supplier<Object>> visible, Set<String> words) {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>(visible);
-        ALIASES.forEach(
-                (alias, name) -> Optional.ofNullable(visible.get(name)).ifPresent(maker -> commands.put(alias, maker)));
+    private static CommandLine group(Object holder, Map<String, Supplier<Object>> commands, Set<String> words) {
         CommandLine line = new CommandLine(holder);
         Map<String, Supplier<Object>> wanted = commands.entrySet().stream()
                 .filter(entry -> words.contains(entry.getKey()))
@@ -129,7 +122,6 @@ public final class Ssctl {
                 if (command instanceof CommandGroup group) {
                     sub.getCommandSpec().usageMessage().description(group.description());
                 }
-                sub.getCommandSpec().usageMessage().hidden(ALIASES.containsKey(name));
                 line.addSubcommand(name, sub);
             }
         });

@@ -61,30 +61,6 @@ class ClusterTablesTest {
     }
 
     @Test
-    void keepsCountablesAsAHiddenAlias() {
-        assertThat(run("countables", "set", "licenses/ansys", "20").code()).isZero();
-        assertThat(requested(SetCountableRequest.class).getCountable().getAmount())
-                .isEqualTo(20);
-        assertThat(run("countables", "list", "-o", "json")).isEqualTo(run("consumables", "list", "-o", "json"));
-        assertThat(run("--help").out()).contains("consumables").doesNotContain("countables");
-        assertThat(run().err()).contains("consumables").doesNotContain("countables");
-        assertThat(run("completion", "fish").out())
-                .contains("-a consumables")
-                .doesNotContain("-a countables", "-l countable");
-    }
-
-    @Test
-    void keepsTheCountableOptionAsAHiddenAlias() {
-        assertThat(run("job", "run", "--countable", "b=2", "--consumable", "a=1", "--", "true")
-                        .code())
-                .isZero();
-        assertThat(resources().getCountablesList())
-                .map(request -> request.getName() + "=" + request.getAmount())
-                .containsExactly("a=1", "b=2");
-        assertThat(run("job", "run", "--help").out()).contains("--consumable").doesNotContain("--countable");
-    }
-
-    @Test
     void requestsConsumablesByOption() {
         assertThat(run("job", "run", "--consumable", "licenses/ansys=2", "--", "true")
                         .code())

@@ -140,9 +140,6 @@ class SimulateTest {
         CommandRun run = run("simulate", "--workload", log(), "--jitter", "1-4");
 
         assertThat(run.out()).containsPattern("fcfs +easy +12 ").contains("(each figure is the mean of 4 replays");
-        // The released name is a hidden alias.
-        assertThat(run("simulate", "--help").out()).contains("--jitter").doesNotContain("--shake");
-        assertThat(run("simulate", "--workload", log(), "--shake", "1-4").out()).isEqualTo(run.out());
     }
 
     @Test
@@ -312,7 +309,7 @@ class SimulateTest {
                 "--workload LOG --procs 0 | --procs: \"0\" (expected: a number from 1 to 2147483647)",
                 "--workload LOG --sequences 3x7 | --sequences: \"3x7\" (expected: 10x1024)",
                 "--workload LOG --sequences 10x1024 | --sequences: \"3 jobs in the log\" (expected: at least 9874)",
-                "--workload LOG --shake=-1 | --shake: \"-1\" (expected: a number from 0, or FROM-TO, at most 1000 of them)",
+                "--workload LOG --jitter=-1 | --jitter: \"-1\" (expected: a number from 0, or FROM-TO, at most 1000 of them)",
                 "--workload LOG --jitter 8-1 | --jitter: \"8-1\" (expected: a number from 0, or FROM-TO, at most 1000 of them)",
                 "--workload LOG --events late | --events: \"late\" (expected: together, each, expire-first)",
                 "--workload LOG --plot curves.png | --plot: \"curves.png\" (expected: a file name that ends in .html or .svg)",

@@ -118,7 +118,7 @@ public final class FreeResources implements FreeAmounts {
     }
 
     @Override
-    public long countable(String name) {
+    public long consumable(String name) {
         return amount(ResourceKey.consumable(name));
     }
 

@@ -161,7 +161,7 @@ class AnsibleIT {
                 for name in common cli server agent; do
                   cp "$1/surestate-${name}_$2_all.deb" .
                   dpkg-deb -R "surestate-${name}_$2_all.deb" $name
-                  sed -i "/^Replaces/!s/$2/$3/g" $name/DEBIAN/control
+                  sed -i "s/$2/$3/g" $name/DEBIAN/control
                   dpkg-deb -Znone --nocheck -b $name "surestate-${name}_$3_all.deb"
                 done
                 """);

@@ -126,7 +126,7 @@ class NodeDocumentsIT {
                 run("ssctl job get " + job);
             }
         }
-        run("ssctl job run --name train --count 4 --cpu 100m --memory 16Mi --countable licenses/q=1 --env PATH=$PATH"
+        run("ssctl job run --name train --count 4 --cpu 100m --memory 16Mi --consumable licenses/q=1 --env PATH=$PATH"
                 + " -- sh -c 'while [ -d $PWD ]; do sleep 1; done'");
         await().atMost(PATIENCE)
                 .until(() -> run("ssctl job list --phase running -o name").contains("train"));

@@ -204,7 +204,7 @@ public record AgentConfig(
      * @param cleanGpus Which memory keeps an NVIDIA GPU from its next task. {@code AUTO}: what no process owns, if the GPU was
      *     unused when its task began. {@code ALWAYS}: also that of processes. {@code OFF}: none. Default: {@code AUTO}.
      * @param isolateGpuMemory Where the memory of GPUs is in NUMA nodes, whether a task's cpuset omits those of other tasks'
-     *     GPUs. {@code node test} then needs an {@code ssctl} of 0.8.0 or newer. Default: {@code false}.
+     *     GPUs. Default: {@code true}.
      */
     public record Drivers(
             @Nullable Boolean pinCores,
@@ -254,7 +254,7 @@ public record AgentConfig(
             waitForCheckpointDir = waitForCheckpointDir == null || waitForCheckpointDir;
             rdma = rdma == null ? RdmaPolicy.AUTO : rdma;
             cleanGpus = cleanGpus == null ? CleanGpus.AUTO : cleanGpus;
-            isolateGpuMemory = isolateGpuMemory != null && isolateGpuMemory;
+            isolateGpuMemory = isolateGpuMemory == null || isolateGpuMemory;
             runtime = orEmpty(runtime);
             images = absolute("drivers.images", images);
             mounts = absolute("drivers.mounts", mounts);

@@ -41,7 +41,7 @@ class AgentConfigTest {
                         + "domains: [{level: rack, name: r7}]\nresources: {cores: \"0-3,8\", memory: 6Gi}\n"
                         + "drivers: {pinCores: false, controlGroups: REQUIRED, controlGroupParent: a/b, processesMax: 9, user: runner,"
                         + " users: [alice, bob], runtime: crun, images: [/i], mounts: [/m],"
-                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false, rdma: never, cleanGpus: always, isolateGpuMemory: true}\nstopGrace: 2s\nstopGraceMax: 5m\nfakeNodes: 10x8\nsysfsRoot: /s\n"
+                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false, rdma: never, cleanGpus: always, isolateGpuMemory: false}\nstopGrace: 2s\nstopGraceMax: 5m\nfakeNodes: 10x8\nsysfsRoot: /s\n"
                         + "discovery: {plugins: [/p/qpus], programLimit: 3s, programPath: /bin}\naddress: 10.0.0.7\nmasterPorts: 100-200\n");
         assertThat(config)
                 .isEqualTo(new AgentConfig(
@@ -70,7 +70,7 @@ class AgentConfigTest {
                                 true,
                                 RdmaPolicy.NEVER,
                                 CleanGpus.ALWAYS,
-                                true),
+                                false),
                         Duration.ofSeconds(2),
                         Duration.ofMinutes(5),
                         "10x8",

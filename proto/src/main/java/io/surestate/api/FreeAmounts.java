@@ -17,10 +17,5 @@ public interface FreeAmounts {
     long storage(String name);
 
     /** Of a consumable resource, such as a license. */
-    default long consumable(String name) {
-        return countable(name);
-    }
-
-    /** The released name of {@link #consumable}. */
-    long countable(String name);
+    long consumable(String name);
 }

@@ -45,10 +45,6 @@ final class QueueOptions {
                     "Delay each submission by a random 0 to 59 seconds. FROM-TO: run once per seed and show the mean.")
     private String jitter = "";
 
-    /** The released name of {@code --jitter}. */
-    @Option(names = "--shake", paramLabel = "SEED", hidden = true)
-    private String shake = "";
-
     @Option(
             names = "--events",
             paramLabel = "ORDER",
@@ -102,10 +98,7 @@ final class QueueOptions {
 
     /** Returns the jitter seeds; empty without jitter. */
     List<Long> jitterSeeds() {
-        if (!jitter.isEmpty()) {
-            return SeedRange.of("--jitter", jitter);
-        }
-        return shake.isEmpty() ? List.of() : SeedRange.of("--shake", shake);
+        return jitter.isEmpty() ? List.of() : SeedRange.of("--jitter", jitter);
     }
 
     String events() {
@@ -127,7 +120,6 @@ final class QueueOptions {
                 .note("--sequences", !sequences.isEmpty(), List.of(TraceFile.SWF))
                 .note("--oracle-runtimes", oracle, List.of(TraceFile.SWF))
                 .note("--jitter", !jitter.isEmpty(), TraceFile.QUEUE_FORMATS)
-                .note("--shake", !shake.isEmpty(), TraceFile.QUEUE_FORMATS)
                 .note("--events", !events.isEmpty(), TraceFile.QUEUE_FORMATS)
                 .note("--gpu-type", !gpuType.isEmpty(), List.of(TraceFile.GAVEL))
                 .note("--throughputs", !throughputs.isEmpty(), List.of(TraceFile.GAVEL));

@@ -104,7 +104,7 @@ class ClusterSetupTest {
         assertThat(cluster("enrol n").err()).contains("ssctl cluster init");
         succeed("init --host a");
         succeed("enrol d --role server");
-        succeed("enroll n");
+        succeed("enrol n");
         succeed("enrol alice --role user --tenant vision");
 
         assertThat(file("hosts/d/surestated.yaml"))

@@ -1,10 +1,8 @@
 package io.surestate.manifest.config;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,58 +11,29 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Names every key that a configuration file may have, for the check of a file and for references. Pure. */
+/** Names every key that a configuration file may have, for references. Pure. */
 public final class ConfigKeys {
     private ConfigKeys() {}
 
-    /**
-     * A key with one form of its value.
-     *
-     * @param path such as {@code servers[].peer}
-     * @param value type or word
-     * @param current the path that is written today; another one than {@code path} = that is an old name, which works and is not shown
-     */
-    public record Key(String path, String value, String current) {
-        public boolean alias() {
-            return !path.equals(current);
-        }
+    /** Maps the path of each key, such as {@code servers[].peer}, to its type or its words. */
+    public static Map<String, String> of(Class<? extends Record> type) {
+        Map<String, String> keys = new LinkedHashMap<>();
+        collect("", type, keys);
+        return keys;
     }
 
-    /** Lists the keys of a configuration record. */
-    public static List<Key> of(Class<? extends Record> type) {
-        List<Key> keys = new ArrayList<>();
-        collect("", "", type, keys);
-        return List.copyOf(keys);
-    }
-
-    /** The components of a record by their names and old names; the order is that of the record. */
-    static Map<String, RecordComponent> components(Class<?> record) {
-        Map<String, RecordComponent> known = new LinkedHashMap<>();
+    private static void collect(String path, Class<?> record, Map<String, String> keys) {
         for (RecordComponent component : record.getRecordComponents()) {
-            known.put(component.getName(), component);
-            aliases(component).forEach(alias -> known.put(alias, component));
-        }
-        return known;
-    }
-
-    private static List<String> aliases(RecordComponent component) {
-        JsonAlias alias = component.getAccessor().getAnnotation(JsonAlias.class);
-        return alias == null ? List.of() : List.of(alias.value());
-    }
-
-    private static void collect(String path, String current, Class<?> record, List<Key> keys) {
-        components(record).forEach((name, component) -> {
-            String here = path + name;
-            String today = current + component.getName();
+            String here = path + component.getName();
             Type type = component.getGenericType();
             if (elementType(type) instanceof Class<?> element && element.isRecord()) {
-                collect(here + "[].", today + "[].", element, keys);
+                collect(here + "[].", element, keys);
             } else if (type instanceof Class<?> nested && nested.isRecord()) {
-                collect(here + ".", today + ".", nested, keys);
+                collect(here + ".", nested, keys);
             } else {
-                values(type).forEach(value -> keys.add(new Key(here, value, today)));
+                keys.put(here, String.join(", ", values(type)));
             }
-        });
+        }
     }
 
     /** Returns a list's element type; {@code Object} for other types. */

@@ -6,12 +6,9 @@ import io.surestate.manifest.NearestKey;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Checks every key of a document against the components of the record that it is read into, before anything is bound: a misspelt key is
@@ -46,16 +43,15 @@ final class KnownKeys {
     }
 
     private void checkRecord(Class<?> record) throws IOException {
-        Map<String, RecordComponent> known = ConfigKeys.components(record);
-        Set<String> given = new HashSet<>();
+        Map<String, RecordComponent> known = new LinkedHashMap<>();
+        for (RecordComponent component : record.getRecordComponents()) {
+            known.put(component.getName(), component);
+        }
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String key = parser.currentName();
             RecordComponent component = known.get(key);
             if (component == null) {
-                throw problem(key + ": unknown key (" + hint(key, names(record)) + ")");
-            }
-            if (!given.add(component.getName())) {
-                throw problem(key + ": given twice (expected: " + component.getName() + " once)");
+                throw problem(key + ": unknown key (" + hint(key, known.keySet()) + ")");
             }
             parser.nextToken();
             if (component.isAnnotationPresent(NotEmpty.class) && parser.currentToken() != JsonToken.START_OBJECT) {
@@ -68,13 +64,6 @@ final class KnownKeys {
 
     private ConfigException problem(String message) {
         return new ConfigException(source + ":" + parser.currentTokenLocation().getLineNr() + ": " + message);
-    }
-
-    /** Omits deprecated aliases. */
-    private static List<String> names(Class<?> record) {
-        return Arrays.stream(record.getRecordComponents())
-                .map(RecordComponent::getName)
-                .toList();
     }
 
     private static String hint(String key, Collection<String> known) {

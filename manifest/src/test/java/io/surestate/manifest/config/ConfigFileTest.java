@@ -57,38 +57,9 @@ class ConfigFileTest {
                 .hasMessage("test.yaml:3: prot: unknown key (did you mean port?)");
     }
 
-    /** With a constructor of its own, as {@code ServerConfig} has. */
-    record Renamed(@JsonAlias("keepRoomAfter") Duration reserveAfter) {
-        Renamed(@Nullable Duration reserveAfter) {
-            this.reserveAfter = reserveAfter == null ? Duration.ZERO : reserveAfter;
-        }
-    }
-
     @Test
-    void anOldNameOfAKeyStillWorks() {
-        Renamed expected = new Renamed(Duration.ofMinutes(5));
-        assertThat(ConfigFile.parse("test.yaml", "keepRoomAfter: 5m", Renamed.class))
-                .isEqualTo(expected);
-        assertThat(ConfigFile.parse("test.yaml", "reserveAfter: 5m", Renamed.class))
-                .isEqualTo(expected);
-        assertThat(ConfigFile.write(expected)).isEqualTo("reserveAfter: 5m\n");
-    }
-
-    @Test
-    void anOldNameIsRefusedBesideTheNewOneAndNotSuggested() {
-        assertThatThrownBy(() -> ConfigFile.parse("test.yaml", "reserveAfter: 5m\nkeepRoomAfter: 1m", Renamed.class))
-                .hasMessage("test.yaml:2: keepRoomAfter: given twice (expected: reserveAfter once)");
-        assertThatThrownBy(() -> ConfigFile.parse("test.yaml", "other: 5m", Renamed.class))
-                .hasMessage("test.yaml:1: other: unknown key (known keys: reserveAfter)");
-    }
-
-    @Test
-    void listsKeysWithOldNamesAsAliases() {
-        assertThat(ConfigKeys.of(Renamed.class))
-                .containsExactly(
-                        new ConfigKeys.Key("reserveAfter", "duration", "reserveAfter"),
-                        new ConfigKeys.Key("keepRoomAfter", "duration", "reserveAfter"));
-        assertThat(ConfigKeys.of(Sample.class)).contains(new ConfigKeys.Key("peers[].port", "integer", "peers[].port"));
+    void listsKeysWithTheirTypes() {
+        assertThat(ConfigKeys.of(Sample.class)).containsEntry("lease", "duration").containsEntry("peers[].port", "integer");
     }
 
     @Test
@@ -138,7 +109,7 @@ class ConfigFileTest {
     @Test
     void aFileOfOnlyCommentsIsReadAsAnEmptyOne() {
         assertThatThrownBy(() -> parse("# name: a\n")).hasMessage("test.yaml: name: empty (expected: a name)");
-        assertThat(ConfigFile.parse("test.yaml", "# nothing\n", Renamed.class)).isEqualTo(new Renamed(null));
+        assertThat(ConfigFile.parse("test.yaml", "# nothing\n", Peer.class).port()).isZero();
     }
 
     @Test

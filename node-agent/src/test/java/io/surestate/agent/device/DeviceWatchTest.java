@@ -274,8 +274,8 @@ class DeviceWatchTest {
                 root,
                 "qpus",
                 "cat <<'END'\n{\"devices\": [{\"ordinal\": 0, \"kind\": \"QPU\", \"model\": \"Q20\", \"hardwareId\": \"q-1\", \"numaNode\": -1}],"
-                        + " \"labels\": {\"site\": \"a\"}, \"countables\": {\"licenses/q\": 3},"
-                        + " \"ailments\": [{\"ordinal\": 0, \"reason\": \"too warm\"}],"
+                        + " \"labels\": {\"site\": \"a\"}, \"consumables\": {\"licenses/q\": 3},"
+                        + " \"faults\": [{\"ordinal\": 0, \"reason\": \"too warm\"}],"
                         + " \"telemetry\": [{\"ordinal\": 0, \"temperatureCelsius\": 4}]}\nEND");
         DeviceSource qpus = new PluginSource("plugin-qpus", root.resolve("qpus"), bounds());
         FakeTools.nvidia(root, Gpu.healthy(0));
@@ -287,6 +287,19 @@ class DeviceWatchTest {
         assertThat(watch.snapshot().spec().getLabels(0).getKey()).isEqualTo("site");
         assertThat(watch.snapshot().spec().getCountables(0).getAmount()).isEqualTo(3);
         assertThat(watch.telemetry()).extracting(DeviceTelemetry::getOrdinal).containsExactly(0, 1);
+    }
+
+    @Test
+    void aPlugInThatPrintsAnUnknownKeyOffersNothingAndGivesACondition() {
+        FakeTools.write(
+                root,
+                "qpus",
+                "echo '{\"devices\": [{\"kind\": \"QPU\", \"hardwareId\": \"q-1\"}], \"ailments\": [{\"reason\": \"hot\"}]}'");
+        DeviceSource qpus = new PluginSource("plugin-qpus", root.resolve("qpus"), bounds());
+        watch = new DeviceWatch(MACHINE, List.of(qpus), root.resolve("devices"));
+        watch.refresh(qpus);
+        assertThat(watch.snapshot().spec()).isEqualTo(MACHINE);
+        assertThat(conditions().get(0).toString()).contains("discovery/plugin-qpus", "ailments: unknown key", "faults");
     }
 
     @Test

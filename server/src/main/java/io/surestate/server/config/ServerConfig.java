@@ -1,6 +1,5 @@
 package io.surestate.server.config;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
@@ -74,7 +73,7 @@ public record ServerConfig(
         Duration lease,
         Duration leaseMargin,
         Duration heartbeat,
-        @JsonAlias("keepRoomAfter") Duration reserveAfter,
+        Duration reserveAfter,
         Duration holdDown,
         int snapshotEveryEntries,
         String logSegment,

@@ -123,7 +123,7 @@ public enum Metric {
     CREDENTIAL_EXPIRY(
             Type.GAUGE,
             "credential_expiry_timestamp_seconds",
-            "Time at which a token, the certificate of a client or login host, or the authority of a peer region or another service expires; at most 100 of a kind. Collateral appears here too, except from 31 to 14 days before it expires",
+            "Time at which a token, the certificate of a client or login host, or the authority of a peer region or another service expires; at most 100 of a kind",
             "kind",
             "name"),
     COLLATERAL_EXPIRY(

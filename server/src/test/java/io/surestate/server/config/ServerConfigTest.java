@@ -30,7 +30,7 @@ public class ServerConfigTest {
             lease: 30s
             leaseMargin: 3s
             heartbeat: 500ms
-            keepRoomAfter: 10m
+            reserveAfter: 10m
             holdDown: 2h
             snapshotEveryEntries: 500
             """;

@@ -134,8 +134,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public void startServer(ServerConfig config, String... options) {
-        // Released servers know this key by its alias only.
-        String yaml = ConfigFile.write(config).replace("reserveAfter:", "keepRoomAfter:");
+        String yaml = ConfigFile.write(config);
         // Released servers refuse a section that they do not know.
         if (config.webhooks().equals(WebhookConfig.NONE)) {
             yaml = yaml.replaceFirst("(?m)^webhooks:.*\\n(?: .*\\n?)*", "");

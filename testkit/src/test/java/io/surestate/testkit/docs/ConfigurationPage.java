@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The configuration reference, from the configuration records and their Javadoc. */
 final class ConfigurationPage {
@@ -36,8 +35,7 @@ final class ConfigurationPage {
             throws IOException {
         page.block("## " + file);
         page.table("Key", "Type", "Description");
-        Map<String, String> types = ConfigKeys.of(type).stream()
-                .collect(Collectors.toMap(ConfigKeys.Key::path, ConfigKeys.Key::value, (a, b) -> a + ", " + b));
+        Map<String, String> types = ConfigKeys.of(type);
         descriptions(module, type)
                 .forEach((key, text) ->
                         page.row(Page.code(key), types.getOrDefault(key, "list"), Page.described(key, text)));

@@ -122,7 +122,7 @@ class ReleasedDataWriter {
     /** Stores one thing of each kind. */
     private void fill(Api api) throws IOException {
         ssctl("units", "set", "FAKE-GPU", "--fp16", "989", "--class", "training");
-        ssctl("countables", "set", "licenses/ansys", "20");
+        ssctl("consumables", "set", "licenses/ansys", "20");
         ssctl("rules", "set", "AI_TRAINING", "uplink=2");
         for (int job = 0; job < 40; job++) {
             run("done-" + job, 1, "FAKE_RUN_MILLIS=0");

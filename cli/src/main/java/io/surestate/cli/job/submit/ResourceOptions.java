@@ -139,10 +139,6 @@ final class ResourceOptions {
                     "Request a consumable resource of the cluster or a node, such as licenses/ansys=2; may be repeated.")
     private Map<String, Long> consumables = new TreeMap<>();
 
-    /** The released name of {@code --consumable}. */
-    @Option(names = "--countable", paramLabel = "NAME=N", hidden = true)
-    private Map<String, Long> countables = new TreeMap<>();
-
     boolean hasMemory() {
         return memory.isPresent() || mem.isPresent();
     }
@@ -249,7 +245,7 @@ final class ResourceOptions {
             group.getResourcesBuilder()
                     .setDeviceLinkBitsPerSecond(quantity(Quantity::bitsPerSecond, "--gpu-link", gpuLink));
         }
-        if (!countables.isEmpty() || !consumables.isEmpty() || gres.isPresent()) {
+        if (!consumables.isEmpty() || gres.isPresent()) {
             mergeConsumables(group.getResourcesBuilder());
         }
         if (group.getResources().getDevicesList().stream().anyMatch(ResourceOptions::isGpu)) {
@@ -296,7 +292,6 @@ final class ResourceOptions {
     private void mergeConsumables(Resources.Builder resources) {
         Map<String, Long> requested = new TreeMap<>();
         resources.getCountablesList().forEach(earlier -> requested.put(earlier.getName(), earlier.getAmount()));
-        requested.putAll(countables);
         requested.putAll(consumables);
         resources.clearCountables();
         requested.forEach(

@@ -8,7 +8,6 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +31,6 @@ public final class AttestationSubsystem implements Subsystem {
                                 .in(server.controllers().views().newest().state())
                                 .values(),
                         controller.collateralExpiries(),
-                        Instant.ofEpochMilli(server.controllers().clock().wallMillis()),
                         samples));
     }
 

@@ -4,7 +4,6 @@ import io.surestate.api.v1.AttestationPolicy;
 import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,32 +14,23 @@ import java.util.Set;
 final class CollateralMetrics {
     private static final int NODES_MAX = 100;
 
-    /** The alert for credentials fires 30 days before an expiry. The further day lets Prometheus see the series end. */
-    private static final Duration BEFORE_CREDENTIAL_ALERT = Duration.ofDays(31);
-
     private CollateralMetrics() {}
 
     /** A node that shares the expiry of a policy gets no series of its own. */
-    static void sample(
-            Collection<AttestationPolicy> policies, Map<String, Instant> byNode, Instant now, Samples samples) {
+    static void sample(Collection<AttestationPolicy> policies, Map<String, Instant> byNode, Samples samples) {
         Set<Instant> ofPolicies = new HashSet<>();
         policies.forEach(policy -> CollateralExpiry.first(policy).ifPresent(first -> {
             ofPolicies.add(first.expires());
-            add(samples, "attestation", policy.getName(), first.expires(), now);
+            add(samples, "attestation", policy.getName(), first.expires());
         }));
         byNode.entrySet().stream()
                 .filter(node -> !ofPolicies.contains(node.getValue()))
                 .sorted(Map.Entry.comparingByValue())
                 .limit(NODES_MAX)
-                .forEach(node -> add(samples, "evidence", node.getKey(), node.getValue(), now));
+                .forEach(node -> add(samples, "evidence", node.getKey(), node.getValue()));
     }
 
-    private static void add(Samples samples, String kind, String name, Instant expires, Instant now) {
+    private static void add(Samples samples, String kind, String name, Instant expires) {
         samples.add(Metric.COLLATERAL_EXPIRY, (double) expires.getEpochSecond(), kind, name);
-        // The alert rules of 0.7.0 look for collateral among the credentials, where those of 0.6.0 would fire before it
-        // is due.
-        if (expires.isBefore(now.plus(CollateralExpiry.NOTICE)) || expires.isAfter(now.plus(BEFORE_CREDENTIAL_ALERT))) {
-            samples.add(Metric.CREDENTIAL_EXPIRY, (double) expires.getEpochSecond(), kind, name);
-        }
     }
 }

@@ -162,8 +162,9 @@ class AttestationTest {
     void theExpiryOfANodesCollateralIsReportedWhileItIsConnected() {
         Agent agent = attested("a");
         Samples samples = new Samples();
-        CollateralMetrics.sample(List.of(), controller.collateralExpiries(), Instant.EPOCH, samples);
+        CollateralMetrics.sample(List.of(), controller.collateralExpiries(), samples);
         assertThat(samples.value(Metric.COLLATERAL_EXPIRY, "evidence", "a")).isEqualTo(7);
+        assertThat(samples.series(Metric.CREDENTIAL_EXPIRY)).isEmpty();
 
         hub.closed(agent);
         pass(1);

@@ -50,7 +50,7 @@ public record Amounts(Shares cores, long memoryBytes, Shares devices, Consumable
     }
 
     @Override
-    public long countable(String name) {
+    public long consumable(String name) {
         return named.of(name);
     }
 

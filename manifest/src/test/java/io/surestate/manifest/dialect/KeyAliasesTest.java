@@ -11,13 +11,12 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.surestate.api.v1.DeviceAilment;
 import io.surestate.api.v1.ManifestField;
-import io.surestate.api.v1.NodeDescription;
 import io.surestate.api.v1.Options;
 import java.io.IOException;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-class ManifestKeysTest {
+class KeyAliasesTest {
     /** As {@link DeviceAilment}, whose reason files may call its cause too. */
     private static Descriptor withAlias() {
         FileDescriptor file = DeviceAilment.getDescriptor().getFile();
@@ -59,26 +58,5 @@ class ManifestKeysTest {
     void refusesAKeyBesideItsAlias() {
         assertThatThrownBy(() -> readAndWritten("reason: heat\nrootCause: heat"))
                 .hasMessage("file:2: rootCause: given twice (expected: once)");
-    }
-
-    @Test
-    void listsKeysWithTheirAliases() {
-        assertThat(ManifestKeys.of(withAlias()))
-                .containsExactly(
-                        new ManifestKeys.Key("ordinal", "integer"),
-                        new ManifestKeys.Key("reason", "string"),
-                        new ManifestKeys.Key("rootCause", "string"));
-    }
-
-    @Test
-    void listsUnitsWordsAndWhatIsIgnored() {
-        assertThat(ManifestKeys.ofJobs())
-                .contains(
-                        new ManifestKeys.Key("groups[].resources.memory", "bytes"),
-                        new ManifestKeys.Key("groups[].env.*", "string"),
-                        new ManifestKeys.Key("type", "HPC"),
-                        new ManifestKeys.Key("tasks", "ignored"));
-        assertThat(ManifestKeys.of(NodeDescription.getDescriptor()))
-                .contains(new ManifestKeys.Key("nodes[]", "nested"));
     }
 }
