@@ -81,17 +81,3 @@ start_cluster() {
   tail "$work"/*.log >&2
   exit 1
 }
-
-# busybox_root DIRECTORY
-busybox_root() {
-  mkdir -p "$1"/{bin,etc,tmp}
-  cp "$(command -v busybox)" "$1/bin"
-  "$1/bin/busybox" --install "$1/bin"
-}
-
-# copy_programs DIRECTORY FILE...: copies these files and trees into a root file system, with the libraries that they need.
-copy_programs() {
-  cp -rL --parents "${@:2}" "$1"
-  find -L "${@:2}" -type f \( -name '*.so*' -o -perm -u+x \) -exec ldd {} + 2>/dev/null |
-    sed -n 's|^\t[^/]*\(/[^ ]*\) (0x.*|\1|p' | sort -u | xargs cp -Ln --parents -t "$1"
-}

@@ -6,14 +6,10 @@ import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
 import io.surestate.bench.job.ReplayYear;
 import io.surestate.bench.job.StartLatency;
-import io.surestate.bench.job.UsageYear;
 import io.surestate.bench.placement.GangBench;
 import io.surestate.bench.placement.PlacementBench;
 import io.surestate.bench.placement.PlacementMixes;
-import io.surestate.bench.prediction.ForecastCost;
-import io.surestate.bench.prediction.SizeCost;
 import io.surestate.bench.prediction.TypeAccuracy;
-import io.surestate.bench.prediction.TypeCost;
 import io.surestate.bench.recovery.CrashRestartTime;
 import io.surestate.bench.recovery.NodeLossTime;
 import io.surestate.bench.recovery.RestartTime;
@@ -22,7 +18,6 @@ import io.surestate.bench.replay.PowerThroughput;
 import io.surestate.bench.replay.Reclaim;
 import io.surestate.bench.replay.RegionWait;
 import io.surestate.bench.replay.StartAccuracy;
-import io.surestate.bench.scale.IdleCost;
 import io.surestate.bench.scale.ScaleLoad;
 import io.surestate.bench.scale.ServerStartTime;
 import io.surestate.bench.service.DataSetReplay;
@@ -60,11 +55,8 @@ import picocli.CommandLine.Spec;
             CrashRestartTime.class,
             DataSetReplay.class,
             Faults.class,
-            ForecastCost.class,
             HistoryQueries.class,
-            UsageYear.class,
             ReplayYear.class,
-            IdleCost.class,
             NodeLossTime.class,
             PartitionWaits.class,
             PlacementMixes.class,
@@ -77,11 +69,9 @@ import picocli.CommandLine.Spec;
             ServiceReplay.class,
             StartAccuracy.class,
             MaintenanceBench.class,
-            SizeCost.class,
             StartLatency.class,
             SupernodeBench.class,
-            TypeAccuracy.class,
-            TypeCost.class
+            TypeAccuracy.class
         })
 public final class Benchmarks implements Callable<Integer> {
     static final List<Class<?>> JMH = List.of(GangBench.class, PlacementBench.class, PlanApplyBench.class);

@@ -36,9 +36,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compare",
         description =
-                "Measure device claims and watches beside etcd, scheduling beside kube-scheduler, commands beside Slurm, failover and pauses.",
-        footer =
-                "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler. Commands need root, and leave out Slurm unless it is installed.")
+                "Measure device claims and watches beside etcd, scheduling beside kube-scheduler, failover and pauses.",
+        footer = "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler.")
 public final class Compare implements Callable<Integer> {
     private static final List<Shape> SHAPES =
             List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 256), new Shape(64, 8));
@@ -55,8 +54,7 @@ public final class Compare implements Callable<Integer> {
         commits,
         scheduling,
         watches,
-        failover,
-        commands
+        failover
     }
 
     private record Shape(int devices, int inFlight) {}
@@ -100,20 +98,14 @@ public final class Compare implements Callable<Integer> {
         require(Part.watches, "etcd");
         require(Part.scheduling, "etcd", "kube-apiserver", "kube-scheduler");
         BenchCluster.useShippedFlags(ServerPauses.JVM_FLAG);
-        String commands = parts.contains(Part.commands) ? CommandTimes.table() : "";
-        if (!Set.of(Part.commands, Part.watches).containsAll(parts)) {
+        if (!parts.equals(Set.of(Part.watches))) {
             measureServers();
         }
         if (parts.contains(Part.watches)) {
             // Its held jobs stay, so it has a cluster of its own.
             BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> watches(cluster, api));
         }
-        if (!parts.equals(Set.of(Part.commands))) {
-            rows.forEach(System.out::println);
-        }
-        if (!commands.isEmpty()) {
-            System.out.print("\n" + commands);
-        }
+        rows.forEach(System.out::println);
         return CommandLine.ExitCode.OK;
     }
 
