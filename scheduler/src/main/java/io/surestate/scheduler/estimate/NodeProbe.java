@@ -1,5 +1,6 @@
 package io.surestate.scheduler.estimate;
 
+import com.google.common.base.Suppliers;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Tries placements on one kind of view of the nodes, such as the empty cluster. It builds nothing before it is asked, and
@@ -30,15 +32,15 @@ final class NodeProbe {
     /** What is known of one state. */
     private final class Shown {
         final ClusterState state;
-        final Lazy<PlacementView> view;
-        final Lazy<List<NodeRow>> rows;
-        final Lazy<DefaultScheduler> probing;
+        final Supplier<PlacementView> view;
+        final Supplier<List<NodeRow>> rows;
+        final Supplier<DefaultScheduler> probing;
 
         Shown(ClusterState state) {
             this.state = state;
-            this.view = new Lazy<>(() -> kind.apply(state));
-            this.rows = new Lazy<>(() -> buildRows(view.get()));
-            this.probing = new Lazy<>(() -> {
+            this.view = Suppliers.memoize(() -> kind.apply(state));
+            this.rows = Suppliers.memoize(() -> buildRows(view.get()));
+            this.probing = Suppliers.memoize(() -> {
                 scheduler.show(view.get());
                 return scheduler;
             });

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.estimate;
 
+import com.google.common.base.Suppliers;
 import io.surestate.api.JobGates;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
@@ -50,20 +51,20 @@ public final class QueueForecast {
     private QueueForecast(QueueSnapshot snapshot, ExplainerCache cache) {
         this.cache = cache;
         this.snapshot = snapshot;
-        this.byUid = new Lazy<>(() -> {
+        this.byUid = Suppliers.memoize(() -> {
             Map<String, Position> all = new LinkedHashMap<>();
             snapshot.selected().forEach(position -> all.put(position.job().getUid(), position));
             return all;
         });
-        this.byTenant = new Lazy<>(() -> {
+        this.byTenant = Suppliers.memoize(() -> {
             Map<String, List<Position>> all = new LinkedHashMap<>();
             snapshot.selected()
                     .forEach(position -> all.computeIfAbsent(position.job().getTenant(), first -> new ArrayList<>())
                             .add(position));
             return all;
         });
-        this.extrapolated = new Lazy<>(() -> ExpectedStarts.extrapolated(snapshot));
-        this.front = new Lazy<>(() -> StartEstimates.withFirstJobs(snapshot));
+        this.extrapolated = Suppliers.memoize(() -> ExpectedStarts.extrapolated(snapshot));
+        this.front = Suppliers.memoize(() -> StartEstimates.withFirstJobs(snapshot));
     }
 
     /** Returns the forecast for a later snapshot, whose explanations need to look only at the nodes that have changed. */
