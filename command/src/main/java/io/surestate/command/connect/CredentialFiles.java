@@ -1,11 +1,11 @@
 package io.surestate.command.connect;
 
-import io.surestate.api.Text;
 import io.surestate.client.Credentials;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.FileStatus;
+import io.surestate.manifest.Text;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsException;
 import io.surestate.tls.TlsFiles;

@@ -1,11 +1,11 @@
 package io.surestate.command.input;
 
 import io.surestate.api.Names;
-import io.surestate.api.Text;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.command.CliException;
+import io.surestate.manifest.Text;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HardwareFormat;

@@ -1,11 +1,11 @@
 package io.surestate.command.input;
 
-import io.surestate.api.Text;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Plan;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.manifest.Text;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
 import java.io.ByteArrayInputStream;

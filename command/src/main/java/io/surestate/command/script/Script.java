@@ -38,11 +38,11 @@ public record Script(String source, String text) {
 
     /** Returns whether the text is a script. That includes an sbatch script that lacks its first line, so that the error can say so. */
     public static boolean isOne(String text) {
-        return Stream.of("#!", "\uFEFF#!", SBATCH).anyMatch(text.stripLeading()::startsWith);
+        return Stream.of("#!", SBATCH).anyMatch(text.stripLeading()::startsWith);
     }
 
     public static Script of(String source, String saved) {
-        String text = saved.startsWith("\uFEFF") ? saved.substring(1) : saved;
+        String text = saved;
         // Only the first line tells how the file was saved: elsewhere a carriage return may be data.
         String first = text.lines().findFirst().orElse("");
         if (text.startsWith("\r", first.length())) {

@@ -3,8 +3,6 @@ package io.surestate.manifest.config;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -22,10 +20,12 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.surestate.api.Names;
-import io.surestate.api.Text;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.SyntaxProblem;
+import io.surestate.manifest.Text;
+import io.surestate.manifest.dialect.ManifestException;
+import io.surestate.manifest.dialect.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
@@ -65,9 +65,24 @@ public final class ConfigFile {
         return load(file, content, type, check);
     }
 
-    /** Reads a file that another program has accepted, whatever its keys are. */
+    /** Reads a file of one document whatever its keys are; an empty one is a missing node. */
     public static JsonNode tree(Path file) throws IOException {
-        return MAPPER.readTree(Text.decode(Files.readAllBytes(file)));
+        String source = file.toString();
+        try (JsonParser parser = open(source, Text.decode(Files.readAllBytes(file)))) {
+            JsonNode tree = MAPPER.readTree(parser);
+            Tokens.expectEnd(source, parser);
+            return tree == null ? MAPPER.missingNode() : tree;
+        } catch (CharacterCodingException otherEncoding) {
+            throw new IOException(notUtf8(file).getMessage(), otherEncoding);
+        } catch (JsonProcessingException syntax) {
+            throw new IOException(SyntaxProblem.of(syntax).in(source), syntax);
+        } catch (ManifestException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
+        }
+    }
+
+    private static JsonParser open(String source, String text) {
+        return Tokens.parser(source, text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     }
 
     /** Supplies the bytes of a file. */
@@ -84,9 +99,6 @@ public final class ConfigFile {
                         file + ": too large (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + " bytes)");
             }
             String yaml = Text.decode(bytes);
-            if (yaml.indexOf('\0') >= 0) {
-                throw notUtf8(file);
-            }
             T config = parse(file.toString(), yaml, type);
             try {
                 check.accept(config);
@@ -106,33 +118,33 @@ public final class ConfigFile {
     }
 
     private static ConfigException notUtf8(Path file) {
-        return new ConfigException(file + ": not UTF-8 text (expected: a file saved as UTF-8 or UTF-16)");
+        return new ConfigException(
+                file + ": not UTF-8 text (expected: a file saved as UTF-8, or as UTF-16 with a byte order mark)");
     }
 
     /** As {@link #read}, from text; {@code source} names it in errors. */
     public static <T extends Record> T parse(String source, String yaml, Class<T> type) {
         try {
             String document = yaml.isBlank() ? "{}" : yaml;
-            try (JsonParser parser = MAPPER.createParser(document)) {
+            try (JsonParser parser = open(source, document)) {
                 if (parser.nextToken() == null) {
                     return bind(source, "{}", type);
                 }
                 new KnownKeys(source, parser).check(type);
-                if (parser.nextToken() != null) {
-                    throw new ConfigException(
-                            at(source, parser.currentTokenLocation()) + "a second YAML document (expected: one)");
-                }
+                Tokens.expectEnd(source, parser);
             }
             return bind(source, document, type);
         } catch (JsonProcessingException syntax) {
             throw new ConfigException(SyntaxProblem.of(syntax).in(source));
+        } catch (ManifestException invalid) {
+            throw new ConfigException(String.valueOf(invalid.getMessage()));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
     }
 
     private static <T> T bind(String source, String document, Class<T> type) throws IOException {
-        try (JsonParser parser = new DecimalParser(MAPPER.createParser(document))) {
+        try (JsonParser parser = new DecimalParser(open(source, document))) {
             try {
                 T config = MAPPER.readValue(parser, type);
                 if (config == null) {
@@ -150,7 +162,7 @@ public final class ConfigFile {
 
     private static ConfigException located(String source, String document, String section, String message)
             throws IOException {
-        try (JsonParser parser = MAPPER.createParser(document)) {
+        try (JsonParser parser = open(source, document)) {
             String line = new KeyLines(parser)
                     .of(section, message)
                     .map(number -> ":" + number)
@@ -212,12 +224,8 @@ public final class ConfigFile {
 
     private static ObjectMapper mapper() {
         YAMLFactory yaml = YAMLFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
                 .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(FileLimits.MANIFEST_DEPTH_MAX)
-                        .build())
                 .build();
         SimpleModule durations = new SimpleModule("durations");
         durations.addDeserializer(Duration.class, new DurationReader());
@@ -231,8 +239,7 @@ public final class ConfigFile {
         return mapper.addHandler(new EnumValueHandler())
                 .registerModule(durations)
                 .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
     }
 
     private static final class DurationReader extends StdDeserializer<Duration> {

@@ -78,7 +78,7 @@ public final class ManifestReader {
             } else {
                 all.add(readOne(tokens, "", kind));
             }
-            expectEnd(tokens);
+            tokens.expectEnd();
         }
         return List.copyOf(all);
     }
@@ -86,7 +86,7 @@ public final class ManifestReader {
     /** Reads each of the documents, which {@code ---} separates, as one message of this kind or a list of them. Empty documents are skipped. */
     public List<Message> readDocuments(String source, String text, Message kind) {
         List<Message> all = new ArrayList<>();
-        try (Tokens tokens = new Tokens(source, withoutByteOrderMarks(text))) {
+        try (Tokens tokens = new Tokens(source, text)) {
             while (tokens.advance()) {
                 if (tokens.token() == JsonToken.START_ARRAY) {
                     all.addAll(readElements(tokens, kind));
@@ -96,11 +96,6 @@ public final class ManifestReader {
             }
         }
         return List.copyOf(all);
-    }
-
-    /** In YAML a byte order mark at the start of a line begins a document. That is where {@code cat} leaves those of files. */
-    private static String withoutByteOrderMarks(String text) {
-        return text.replaceAll("(?m)^\uFEFF(?=---)", "").replaceAll("(?m)^\uFEFF", "---\n");
     }
 
     private List<Message> readElements(Tokens tokens, Message kind) {
@@ -130,19 +125,10 @@ public final class ManifestReader {
         return tokens;
     }
 
-    private static void expectEnd(Tokens tokens) {
-        while (tokens.advance()) {
-            // A separator at the end begins an empty document.
-            if (!tokens.text().isEmpty()) {
-                throw tokens.at("more than one document (expected: one)");
-            }
-        }
-    }
-
     private void read(String source, String text, Message.Builder into, Set<String> passedOver) {
         try (Tokens tokens = opened(source, text, FileLimits.MANIFEST_BYTES_MAX)) {
             readMessage(tokens, "", into, passedOver);
-            expectEnd(tokens);
+            tokens.expectEnd();
         }
     }
 

@@ -8,15 +8,17 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactoryBuilder;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.manifest.SyntaxProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.yaml.snakeyaml.LoaderOptions;
 
-/** Reads a document's tokens with line numbers and with YAML's aliases written out. Not thread-safe. */
-final class Tokens implements AutoCloseable {
+/**
+ * Reads the tokens of YAML or JSON with their lines, and with YAML's aliases written out. Every reader of such files begins here, and
+ * gets a {@link ManifestException} for a problem. Not thread-safe.
+ */
+public final class Tokens implements AutoCloseable {
     private static final StreamReadConstraints DEPTH = StreamReadConstraints.builder()
             .maxNestingDepth(FileLimits.MANIFEST_DEPTH_MAX)
             .build();
@@ -26,18 +28,40 @@ final class Tokens implements AutoCloseable {
 
     Tokens(String source, String text) {
         this.source = source;
+        this.parser = parser(source, text);
+    }
+
+    /** Opens the parser underneath, for Jackson's data binding. */
+    public static JsonParser parser(String source, String saved) {
+        // In YAML a byte order mark at the start of a line begins a document. That is where cat leaves those of files.
+        String text = saved.replace("\n\uFEFF---", "\n---").replace("\n\uFEFF", "\n---\n");
         // The caller has limited the size; the parser's default limit is too low for hardware files.
         LoaderOptions whole = new LoaderOptions();
         whole.setCodePointLimit(Math.max(1, text.length()));
         YAMLFactoryBuilder yaml = YAMLFactory.builder().loaderOptions(whole).streamReadConstraints(DEPTH);
-        // The expansion holds a whole document in memory, which a large hardware file without anchors is spared.
-        YAMLFactory factory = text.contains("&") ? AliasExpansion.factory(source, yaml) : yaml.build();
         JsonFactory json = JsonFactory.builder().streamReadConstraints(DEPTH).build();
         try {
-            parser = (isJson(json, text) ? json : factory).createParser(text);
+            return (isJson(json, text) ? json : YamlEvents.factory(source, text, yaml)).createParser(text);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    /** Checks that only empty documents follow, as after a separator at the end. */
+    public static void expectEnd(String source, JsonParser parser) throws IOException {
+        while (parser.nextToken() != null) {
+            if (!parser.getText().isEmpty()) {
+                throw new ManifestException(source + ":"
+                        + parser.currentTokenLocation().getLineNr() + ": more than one document (expected: one)");
+            }
+        }
+    }
+
+    void expectEnd() {
+        call(() -> {
+            expectEnd(source, parser);
+            return parser;
+        });
     }
 
     /** The YAML parser refuses some JSON, such as tabs and escaped slashes. */
@@ -54,24 +78,7 @@ final class Tokens implements AutoCloseable {
 
     /** Advances one token; returns false at the end. */
     boolean advance() {
-        JsonToken token = raw();
-        if (token == null) {
-            return false;
-        }
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-            throw at(AliasExpansion.unknown(text()));
-        }
-        return true;
-    }
-
-    private JsonToken raw() {
-        try {
-            return parser.nextToken();
-        } catch (JsonProcessingException syntax) {
-            throw syntax(syntax);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return call(() -> parser.nextToken() != null);
     }
 
     JsonToken token() {
@@ -80,28 +87,29 @@ final class Tokens implements AutoCloseable {
 
     /** The key, or the scalar as it was written. */
     String text() {
-        try {
-            String text = parser.getText();
-            if (text.codePoints().anyMatch(letter -> Character.getType(letter) == Character.SURROGATE)) {
-                throw at("half of a surrogate pair (expected: valid Unicode)");
-            }
-            return text;
-        } catch (JsonProcessingException syntax) {
-            throw syntax(syntax);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        String text = call(parser::getText);
+        if (text.codePoints().anyMatch(letter -> Character.getType(letter) == Character.SURROGATE)) {
+            throw at("half of a surrogate pair (expected: valid Unicode)");
         }
+        return text;
+    }
+
+    /** Returns whether the value is null or is left out, which an empty text in quotes is not. */
+    boolean isNull() {
+        return token() == JsonToken.VALUE_NULL
+                || (token() == JsonToken.VALUE_STRING
+                        && parser.currentTokenLocation().getCharOffset()
+                                == parser.currentLocation().getCharOffset());
+    }
+
+    /** Returns the line of the current token, from 1. */
+    int line() {
+        return parser.currentTokenLocation().getLineNr();
     }
 
     /** Skips the current value, including its children. */
     void skipValue() {
-        try {
-            parser.skipChildren();
-        } catch (JsonProcessingException syntax) {
-            throw syntax(syntax);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        call(parser::skipChildren);
     }
 
     /** A problem at the current token. */
@@ -115,8 +123,18 @@ final class Tokens implements AutoCloseable {
         return where == null || where.getLineNr() < 1 ? source : source + ":" + where.getLineNr();
     }
 
-    private ManifestException syntax(JsonProcessingException syntax) {
-        return new ManifestException(SyntaxProblem.of(syntax).in(source));
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T call(Call<T> call) {
+        try {
+            return call.run();
+        } catch (JsonProcessingException syntax) {
+            throw new ManifestException(SyntaxProblem.of(syntax).in(source));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     @Override

@@ -21,7 +21,6 @@ public record HardwareSource(String name, String text, String model, IncludeReso
             throw new HardwareException(name + ": " + text.length() + " characters (expected: at most "
                     + FileLimits.HARDWARE_FILE_BYTES_MAX + ")");
         }
-        text = text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** A text that may include no other file. */

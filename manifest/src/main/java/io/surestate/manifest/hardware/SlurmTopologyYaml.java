@@ -1,5 +1,7 @@
 package io.surestate.manifest.hardware;
 
+import io.surestate.manifest.dialect.ManifestException;
+import io.surestate.manifest.dialect.YamlField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,20 +28,32 @@ final class SlurmTopologyYaml {
 
     /** @param notes receives one note for each topology that is not imported */
     static List<SlurmLine> lines(HardwareSource source, Set<String> notes) {
-        List<YamlMapping> topologies = new ArrayList<>(YamlMapping.parseList(source));
+        try {
+            List<YamlField> documents = YamlField.documents(source.name(), source.text());
+            if (documents.size() != 1) {
+                throw source.problem(documents.size() + " documents (expected: one, with a list of topologies)");
+            }
+            return lines(source, documents.get(0), notes);
+        } catch (ManifestException invalid) {
+            throw new HardwareException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static List<SlurmLine> lines(HardwareSource source, YamlField document, Set<String> notes) {
+        List<YamlField> topologies = new ArrayList<>(document.items());
         topologies.sort(Comparator.comparing(
-                topology -> !topology.text("cluster_default").matches("(?i)true|yes|on")));
+                topology -> !topology.get("cluster_default").flag()));
         Set<String> importedTypes = new LinkedHashSet<>();
         List<SlurmLine> lines = new ArrayList<>();
-        for (YamlMapping topology : topologies) {
-            String name = topology.text("topology");
+        for (YamlField topology : topologies) {
+            String name = topology.get("topology").text();
             if (name.isEmpty()) {
                 throw source.at(topology.line(), "topology", name, "a name");
             }
             if (topology.entries().containsKey("tree") && importedTypes.add("tree")) {
-                topology.mapping("tree").list("switches").forEach(entry -> lines.add(line(entry, "switch")));
+                items(topology.get("tree").get("switches")).forEach(entry -> lines.add(line(source, entry, "switch")));
             } else if (topology.entries().containsKey("block") && importedTypes.add("block")) {
-                topology.mapping("block").list("blocks").forEach(entry -> lines.add(line(entry, "block")));
+                items(topology.get("block").get("blocks")).forEach(entry -> lines.add(line(source, entry, "block")));
             } else {
                 notes.add("topology " + name + " is ignored: only one tree and one block topology are imported");
             }
@@ -47,17 +61,24 @@ final class SlurmTopologyYaml {
         return lines;
     }
 
-    private static SlurmLine line(YamlMapping entry, String kind) {
+    private static List<YamlField> items(YamlField list) {
+        if (!list.exists()) {
+            throw list.invalid("a list");
+        }
+        return list.items();
+    }
+
+    private static SlurmLine line(HardwareSource source, YamlField entry, String kind) {
         Map<String, String> values = new LinkedHashMap<>();
-        values.put(kind + "name", entry.text(kind));
+        values.put(kind + "name", entry.get(kind).text());
         for (String key : entry.entries().keySet()) {
             switch (key) {
-                case "nodes" -> values.put("nodes", entry.text(key));
-                case "children" -> values.put("switches", entry.text(key));
+                case "nodes" -> values.put("nodes", entry.get(key).text());
+                case "children" -> values.put("switches", entry.get(key).text());
                 default -> values.putIfAbsent(key, "");
             }
         }
         values.remove(kind);
-        return new SlurmLine(entry.source(), entry.line(), values);
+        return new SlurmLine(source, entry.line(), values);
     }
 }

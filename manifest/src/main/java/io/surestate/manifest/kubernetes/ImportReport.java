@@ -1,6 +1,7 @@
 package io.surestate.manifest.kubernetes;
 
 import io.surestate.manifest.dialect.ManifestException;
+import io.surestate.manifest.dialect.YamlField;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;

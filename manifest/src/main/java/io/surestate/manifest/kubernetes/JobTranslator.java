@@ -6,6 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.RetryPolicy;
+import io.surestate.manifest.dialect.YamlField;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

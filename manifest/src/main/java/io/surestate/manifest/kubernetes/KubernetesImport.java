@@ -2,6 +2,7 @@ package io.surestate.manifest.kubernetes;
 
 import io.surestate.api.v1.Job;
 import io.surestate.manifest.dialect.ManifestException;
+import io.surestate.manifest.dialect.YamlField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

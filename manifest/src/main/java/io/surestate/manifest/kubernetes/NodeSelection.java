@@ -1,5 +1,6 @@
 package io.surestate.manifest.kubernetes;
 
+import io.surestate.manifest.dialect.YamlField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -5,6 +5,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.SecretRef;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.dialect.ManifestException;
+import io.surestate.manifest.dialect.YamlField;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

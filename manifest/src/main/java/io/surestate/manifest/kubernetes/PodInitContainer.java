@@ -5,6 +5,7 @@ import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.ResourcesOrBuilder;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.manifest.dialect.YamlField;
 
 /**
  * Adds an init container to its pod's group.

@@ -1,6 +1,7 @@
 package io.surestate.manifest.kubernetes;
 
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.manifest.dialect.YamlField;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.surestate.manifest.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
 import io.surestate.api.Names;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -59,7 +58,9 @@ class ConfigFileTest {
 
     @Test
     void listsKeysWithTheirTypes() {
-        assertThat(ConfigKeys.of(Sample.class)).containsEntry("lease", "duration").containsEntry("peers[].port", "integer");
+        assertThat(ConfigKeys.of(Sample.class))
+                .containsEntry("lease", "duration")
+                .containsEntry("peers[].port", "integer");
     }
 
     @Test
@@ -109,17 +110,18 @@ class ConfigFileTest {
     @Test
     void aFileOfOnlyCommentsIsReadAsAnEmptyOne() {
         assertThatThrownBy(() -> parse("# name: a\n")).hasMessage("test.yaml: name: empty (expected: a name)");
-        assertThat(ConfigFile.parse("test.yaml", "# nothing\n", Peer.class).port()).isZero();
+        assertThat(ConfigFile.parse("test.yaml", "# nothing\n", Peer.class).port())
+                .isZero();
     }
 
     @Test
     void aSecondDocumentIsRefused() {
         assertThatThrownBy(() -> parse("name: a\n---\nname: b\n"))
-                .hasMessage("test.yaml:3: a second YAML document (expected: one)");
+                .hasMessage("test.yaml:3: more than one document (expected: one)");
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-16", "UTF-16LE"})
+    @CsvSource({"UTF-16", "x-UTF-16LE-BOM"})
     void readsUtf16(String charset, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.yaml"), "name: é\n", Charset.forName(charset));
         assertThat(ConfigFile.read(file, Sample.class).name()).isEqualTo("é");

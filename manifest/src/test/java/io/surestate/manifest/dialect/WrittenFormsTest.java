@@ -3,12 +3,13 @@ package io.surestate.manifest.dialect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Text;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.manifest.Quantity;
+import io.surestate.manifest.Text;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,15 +67,19 @@ class WrittenFormsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsWindowsFiles(String charset) throws IOException {
-        for (String mark : List.of("", "\uFEFF")) {
-            String text = Text.decode((mark + "name: j\r\ncommand: |\r\n  echo grün\r\n---\r\n").getBytes(charset));
-            assertThat(new ManifestReader()
-                            .readJob("f", text)
-                            .getSpec()
-                            .getGroups(0)
-                            .getCommand(2))
-                    .isEqualTo("echo grün\n");
-        }
+        String text = Text.decode(("\uFEFFname: j\r\ncommand: |\r\n  echo grün\r\n---\r\n").getBytes(charset));
+        assertThat(new ManifestReader()
+                        .readJob("f", text)
+                        .getSpec()
+                        .getGroups(0)
+                        .getCommand(2))
+                .isEqualTo("echo grün\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE, a", "UTF-16BE, a", "ISO-8859-1, grün", "X-UTF-32LE-BOM, a"})
+    void refusesOtherEncodingsAndUtf16WithoutItsMark(String charset, String text) {
+        assertThatThrownBy(() -> Text.decode(text.getBytes(charset))).isInstanceOf(CharacterCodingException.class);
     }
 
     @Test

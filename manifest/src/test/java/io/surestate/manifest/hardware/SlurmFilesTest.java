@@ -3,6 +3,9 @@ package io.surestate.manifest.hardware;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Domain;
+import io.surestate.manifest.Text;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -90,10 +93,10 @@ class SlurmFilesTest {
             delimiter = '|',
             value = {
                 "children: leaf|children: twig|file:10: Switches: \"twig\"",
-                "children: leaf|children: {a: b}|file:11: children",
+                "children: leaf|children: {a: b}|file:11: [1].tree.switches[0].children: a mapping",
                 "children: leaf|children: a: b|file:11: mapping values",
-                "speed: 400|nodes: other|file:14: key: \"nodes\"",
-                "- block: spare|- spare|file:20: entry",
+                "speed: 400|nodes: other|file:14: [1].tree.switches[1].nodes: given twice",
+                "- block: spare|- spare|file:20: [2].block.blocks[1]: a scalar",
                 "topology: plain|name: plain|file:21: topology"
             })
     void refusesABadTopologyWithItsLine(String from, String to, String problem) {
@@ -123,8 +126,11 @@ class SlurmFilesTest {
     }
 
     @Test
-    void skipsAByteOrderMark() {
-        assertThat(Read.all(HardwareFormat.SLURM, "\uFEFFNodeName=n[1-2]\r\n").nodes())
+    void skipsAByteOrderMark() throws IOException {
+        assertThat(Read.all(
+                                HardwareFormat.SLURM,
+                                Text.decode("\uFEFFNodeName=n[1-2]\r\n".getBytes(StandardCharsets.UTF_8)))
+                        .nodes())
                 .hasSize(2);
     }
 }

@@ -1,11 +1,8 @@
 package io.surestate.agent.oci;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.surestate.manifest.Quantity;
+import io.surestate.manifest.config.ConfigFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -25,8 +22,6 @@ public record CdiSpecs(List<Path> directories) {
     /** A spec for eight partitioned GPUs is a fraction of this, and a much larger one would exhaust the agent's heap. */
     private static final long BYTES_MAX = 512 << 10;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final ObjectMapper YAML = new YAMLMapper();
     private static final String EDITS = "containerEdits";
 
     /**
@@ -92,10 +87,9 @@ public record CdiSpecs(List<Path> directories) {
             throw new IOException("is no file of at most " + Quantity.formatBytes(BYTES_MAX));
         }
         try {
-            return (file.toString().endsWith(".json") ? JSON : YAML).readTree(file.toFile());
-        } catch (JsonProcessingException malformed) {
-            JsonLocation at = malformed.getLocation();
-            throw new IOException("is malformed" + (at == null ? "" : " in line " + at.getLineNr()), malformed);
+            return ConfigFile.tree(file);
+        } catch (IOException unusable) {
+            throw new IOException("is malformed: " + unusable.getMessage(), unusable);
         }
     }
 }

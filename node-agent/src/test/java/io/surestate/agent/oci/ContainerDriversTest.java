@@ -97,7 +97,8 @@ class ContainerDriversTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'{', 1, is malformed in line 1",
+        "'{devices: *all}', 1, is malformed:",
+        "'{', 1, is malformed:",
         "'{\"devices\": 5}', 1, has no list of devices",
         "'{}', 300000, is no file of at most 512Ki"
     })

@@ -1,17 +1,16 @@
 package io.surestate.sim.trace;
 
-import io.surestate.api.Text;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.apache.commons.io.input.ReaderInputStream;
 
@@ -60,19 +59,18 @@ public final class TraceInput extends InputStream {
         return gzip ? new GZIPInputStream(in, BUFFER_BYTES) : in;
     }
 
-    /** Converts UTF-16 to UTF-8, and drops a byte order mark. */
+    /** Drops a byte order mark, and converts to UTF-8 if it is that of UTF-16. */
     private static InputStream withoutUtf16(InputStream raw) throws IOException {
-        InputStream in = new BufferedInputStream(raw);
-        in.mark(Text.PREFIX_BYTES);
-        Charset charset = Text.charset(in.readNBytes(Text.PREFIX_BYTES));
-        in.reset();
-        InputStream converted = charset.equals(StandardCharsets.UTF_8)
-                ? in
-                : ReaderInputStream.builder()
-                        .setReader(new InputStreamReader(in, charset))
+        BOMInputStream in = BOMInputStream.builder()
+                .setInputStream(raw)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        return in.hasBOM() && !in.hasBOM(ByteOrderMark.UTF_8)
+                ? ReaderInputStream.builder()
+                        .setReader(new InputStreamReader(in, in.getBOMCharsetName()))
                         .setCharset(StandardCharsets.UTF_8)
-                        .get();
-        return BOMInputStream.builder().setInputStream(converted).get();
+                        .get()
+                : in;
     }
 
     private static TraceException damaged(Path file) {

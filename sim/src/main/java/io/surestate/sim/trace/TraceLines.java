@@ -68,6 +68,10 @@ public final class TraceLines implements AutoCloseable {
             if (next == '\n' || next == '\r') {
                 break;
             }
+            if (next == 0) {
+                lineNumber++;
+                throw new TraceException(place() + ": not text (expected: UTF-8, or UTF-16 with a byte order mark)");
+            }
             if (length == bounds.lineChars()) {
                 lineNumber++;
                 throw new TraceException(place() + ": line too long (expected: at most " + length + " characters)");

@@ -1,6 +1,7 @@
 package io.surestate.sim.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SpreadsheetTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void namesTheEncodingOfAFileWithoutAByteOrderMark(String charset, @TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("jobs.csv"), "num_gpu\n8\n".getBytes(charset));
+        assertThatThrownBy(() -> TraceTable.open(file, new TraceBounds(1_000, 1_000, 1_000), "num_gpu"))
+                .hasMessage(file + ":1: not text (expected: UTF-8, or UTF-16 with a byte order mark)");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
     void readsATableAsSpreadsheetsSaveIt(String charset, @TempDir Path directory) throws IOException {

@@ -54,8 +54,7 @@ public final class MultiProgram {
     MultiProgram(String file, String text, List<String> arguments) {
         this.file = file;
         this.arguments = List.copyOf(arguments);
-        text.replaceFirst("^\uFEFF", "")
-                .replaceAll("\\\\\r?\n", "")
+        text.replaceAll("\\\\\r?\n", "")
                 .lines()
                 .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
                 .forEach(this::add);

@@ -1,7 +1,7 @@
 package io.surestate.slurm.job;
 
-import io.surestate.api.Text;
 import io.surestate.command.Caller;
+import io.surestate.manifest.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.surestate.slurm.options;
 
-import io.surestate.api.Text;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import io.surestate.command.FileStatus;
 import io.surestate.command.input.Values;
+import io.surestate.manifest.Text;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.io.IOException;

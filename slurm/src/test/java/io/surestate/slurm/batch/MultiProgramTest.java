@@ -14,9 +14,7 @@ class MultiProgramTest {
     @Test
     void aFileFromWindowsGivesEachRankItsCommand() {
         MultiProgram file = new MultiProgram(
-                "f",
-                "\uFEFF# ranks\r\n\r\n1,3-4\tserve %t:%o \\\r\n  '%t kept' a\\ b\r\n* train %t\r\n",
-                List.of("more"));
+                "f", "# ranks\r\n\r\n1,3-4\tserve %t:%o \\\r\n  '%t kept' a\\ b\r\n* train %t\r\n", List.of("more"));
 
         assertThat(file.command(4)).containsExactly("serve", "4:2", "%t kept", "a b", "more");
         assertThat(file.command(2)).containsExactly("train", "2", "more");

@@ -31,7 +31,7 @@ final class JobPage {
 
     private String text() {
         page.block("""
-        A job file is YAML or JSON of at most 1 MiB, without YAML aliases. Unknown keys are errors. Fields that
+        A job file is YAML or JSON of at most 1 MiB. Unknown keys are errors. Fields that
         Surestate writes, such as `uid` and `status`, are ignored on input. Zero or an empty string selects the default, unless a key's range includes it.
         [Run jobs](../use/jobs.md) has examples.
 

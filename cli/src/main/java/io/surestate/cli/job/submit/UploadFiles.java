@@ -4,8 +4,10 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.command.output.Sizes;
 import io.surestate.manifest.Quantity;
+import io.surestate.manifest.Text;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -69,7 +71,7 @@ final class UploadFiles {
 
     private static IgnoreNode parse(String text) throws IOException {
         IgnoreNode patterns = new IgnoreNode();
-        patterns.parse(new ByteArrayInputStream(text.replaceFirst("^\uFEFF", "").getBytes(StandardCharsets.UTF_8)));
+        patterns.parse(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
         return patterns;
     }
 
@@ -112,7 +114,11 @@ final class UploadFiles {
             throw new IOException(
                     file + ": too large (expected: at most " + Quantity.formatBytes(GITIGNORE_BYTES_MAX) + ")");
         }
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        try {
+            return Text.decode(Files.readAllBytes(file));
+        } catch (CharacterCodingException otherEncoding) {
+            throw new IOException(file + ": not UTF-8 text (expected: a file saved as UTF-8)", otherEncoding);
+        }
     }
 
     private boolean isExcluded(Entry entry) {

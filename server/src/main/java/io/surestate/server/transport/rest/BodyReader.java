@@ -1,15 +1,14 @@
 package io.surestate.server.transport.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.manifest.Text;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.transport.grpc.ByteBudget;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.io.Content;
@@ -83,11 +82,8 @@ final class BodyReader {
 
     private String decode() {
         try {
-            String decoded = UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.toByteArray()))
-                    .toString();
-            return decoded.startsWith("\uFEFF") ? decoded.substring(1) : decoded;
-        } catch (CharacterCodingException invalid) {
+            return Text.decode(bytes.toByteArray());
+        } catch (IOException invalid) {
             throw Problems.invalid("body: not UTF-8 (expected: uncompressed JSON or YAML in UTF-8)");
         }
     }

@@ -16,19 +16,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.Parser;
 
 /**
- * Replaces the aliases and merge keys among a YAML parser's events by what they refer to. All aliases of a file together may
- * stand for as much as a job file holds. Not thread-safe.
+ * Replaces the aliases and merge keys among a YAML parser's events by what they refer to, and refuses tags that it would drop. Jackson
+ * does neither. All aliases of a file together may stand for as much as a job file holds. Not thread-safe.
  */
-final class AliasExpansion {
+final class YamlEvents {
+    private static final Set<String> SCALAR_TAGS = Stream.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.NULL, Tag.MERGE)
+            .map(Tag::getValue)
+            .collect(Collectors.toUnmodifiableSet());
+
     private final String source;
+    private final boolean expands;
     private final Parser parser;
     private final Map<String, Value> anchors = new HashMap<>();
     private final Queue<Event> pending = new ArrayDeque<>();
@@ -43,15 +52,22 @@ final class AliasExpansion {
         String text() {
             return start instanceof ScalarEvent scalar ? scalar.getValue() : "";
         }
+
+        boolean isMergeKey() {
+            return start instanceof ScalarEvent scalar && scalar.isPlain() && text().equals("<<");
+        }
     }
 
-    private AliasExpansion(String source, Parser parser) {
+    private YamlEvents(String source, boolean expands, Parser parser) {
         this.source = source;
+        this.expands = expands;
         this.parser = parser;
     }
 
-    /** Returns a factory whose parsers of strings see no aliases. */
-    static YAMLFactory factory(String source, YAMLFactoryBuilder settings) {
+    /** Returns a factory for the parser of this text. */
+    static YAMLFactory factory(String source, String text, YAMLFactoryBuilder settings) {
+        // The expansion holds a whole document in memory, which a large hardware file without anchors is spared.
+        boolean expands = text.contains("&") || text.contains("<<");
         return new YAMLFactory(settings) {
             private static final long serialVersionUID = 1L;
 
@@ -59,7 +75,7 @@ final class AliasExpansion {
             protected YAMLParser _createParser(Reader reader, IOContext context) {
                 return new YAMLParser(
                         context, _parserFeatures, _yamlParserFeatures, _loaderOptions, _objectCodec, reader) {
-                    private final AliasExpansion events = new AliasExpansion(source, _yamlParser);
+                    private final YamlEvents events = new YamlEvents(source, expands, _yamlParser);
 
                     @Override
                     protected Event getEvent() {
@@ -72,13 +88,30 @@ final class AliasExpansion {
 
     private Event next() {
         if (pending.isEmpty()) {
-            if (!(parser.peekEvent() instanceof NodeEvent)) {
-                return parser.getEvent();
+            Event next = parser.peekEvent();
+            if (!(next instanceof NodeEvent) || (!expands && !(next instanceof AliasEvent))) {
+                return checked(parser.getEvent());
             }
             anchors.clear();
             enqueue(read(0));
         }
         return pending.remove();
+    }
+
+    private Event checked(Event event) {
+        String tag = null;
+        if (event instanceof ScalarEvent scalar) {
+            tag = scalar.getTag() != null && SCALAR_TAGS.contains(scalar.getTag()) ? null : scalar.getTag();
+        } else if (event instanceof CollectionStartEvent start) {
+            Tag own = start.is(Event.ID.MappingStart) ? Tag.MAP : Tag.SEQ;
+            tag = own.getValue().equals(start.getTag()) ? null : start.getTag();
+        }
+        if (tag != null) {
+            throw at(
+                    event,
+                    Names.message("tag", tag.replace(Tag.PREFIX, "!!"), "none; quote a text that begins with !"));
+        }
+        return event;
     }
 
     private void enqueue(Value value) {
@@ -88,7 +121,7 @@ final class AliasExpansion {
     }
 
     private Value read(int level) {
-        NodeEvent start = (NodeEvent) parser.getEvent();
+        NodeEvent start = (NodeEvent) checked(parser.getEvent());
         if (start instanceof AliasEvent) {
             return resolve(start, level);
         }
@@ -123,7 +156,8 @@ final class AliasExpansion {
     private Value resolve(NodeEvent alias, int level) {
         Value value = anchors.get(alias.getAnchor());
         if (value == null) {
-            throw at(alias, unknown(alias.getAnchor()));
+            throw at(
+                    alias, Names.message("alias", alias.getAnchor(), "an anchor on an earlier value of this document"));
         }
         requireDepth(alias, level + value.depth());
         expandedSize += value.size();
@@ -136,17 +170,13 @@ final class AliasExpansion {
         return value;
     }
 
-    static String unknown(String alias) {
-        return Names.message("alias", alias, "an anchor on an earlier value of this document");
-    }
-
     /** A mapping's own keys override merged ones, and an earlier merged mapping overrides a later one. */
     private List<Value> merged(List<Value> pairs) {
         List<Value> result = new ArrayList<>();
         List<Value> inherited = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
             Value value = pairs.get(i + 1);
-            if (pairs.get(i).text().equals("<<") && value.end().isPresent()) {
+            if (pairs.get(i).isMergeKey()) {
                 if (!inherited.isEmpty()) {
                     throw at(pairs.get(i).start(), "<<: given twice (expected: one list, as in <<: [*a, *b])");
                 }
