@@ -87,6 +87,7 @@
 
     <!-- A JUnit tag expression. Long tests have the tag of their area: see .ci/long. -->
     <groups>none()</groups>
+    <ci.groups>none() | slow | safety | smoke</ci.groups>
     <!-- The Debian packages, the RPMs and the tar archive are written only with -Ppackaging or -Plong, and in CI. -->
     <release.skip>true</release.skip>
     <!-- So many classes of testkit run at a time. Long tests start frameworks and workflow tools, which need the cores themselves. -->
@@ -594,7 +595,7 @@
       </activation>
       <properties>
         <!-- One pass keeps both cores busy: tests of clusters wait while those of other modules compute. -->
-        <groups>none() | safety | smoke</groups>
+        <groups>${ci.groups}</groups>
         <release.skip>false</release.skip>
         <!-- These tests often wait for leases and elections. More than three keep each other waiting, while their idle servers use CPU. -->
         <testkit.forks>3</testkit.forks>

@@ -22,13 +22,24 @@ class TestAreasTest {
     /** It marks the short cases that CI runs, and is no area. */
     private static final String SMOKE = "smoke";
 
+    /** It marks the tests of no area that only CI runs. */
+    private static final String SLOW = "slow";
+
     private final List<Set<String>> tagsOfClasses = new ArrayList<>();
 
     @BeforeEach
     void readTags() throws IOException {
         for (String module : find("<module>(\\S+)</module>", Files.readString(Repository.file("pom.xml")))) {
             for (Path source : sources(Repository.file(module + "/src/test/java"))) {
-                Set<String> tags = Set.copyOf(find("(?m)^ *@Tag\\(\"(.+)\"\\)", Files.readString(source)));
+                String text = Files.readString(source);
+                Set<String> tags = Set.copyOf(find("(?m)^ *@Tag\\(\"(.+)\"\\)", text));
+                if (text.contains("\n@Tag(\"" + SLOW + "\")")) {
+                    assertThat(tags)
+                            .as(
+                                    "the tags in %s, whose long tests CI would run too; tag its other methods instead",
+                                    source)
+                            .containsExactly(SLOW);
+                }
                 if (!tags.isEmpty()) {
                     assertThat(source.toString())
                             .as("a name that .ci/tagged finds")
@@ -58,7 +69,7 @@ class TestAreasTest {
         return tagsOfClasses.stream()
                 .filter(ofClasses)
                 .flatMap(Set::stream)
-                .filter(tag -> !tag.equals(SMOKE))
+                .filter(tag -> !tag.equals(SMOKE) && !tag.equals(SLOW))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
