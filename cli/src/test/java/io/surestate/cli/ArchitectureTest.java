@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -24,6 +25,7 @@ import java.util.Set;
 @AnalyzeClasses(
         packages = {"io.surestate.cli", "io.surestate.command", "io.surestate.slurm"},
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class ArchitectureTest {
     private static final String[] TRANSLATION = {
         "io.surestate.slurm", "io.surestate.slurm.options", "io.surestate.slurm.batch"

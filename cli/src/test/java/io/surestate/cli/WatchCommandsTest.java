@@ -7,8 +7,10 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WatchCommandsTest extends CommandFixture {
 
     private void emit(WatchEvent.Builder event) {

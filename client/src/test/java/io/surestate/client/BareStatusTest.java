@@ -21,9 +21,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers of the wrong kind: no word of a library reaches the user. */
+@Tag("slow")
 class BareStatusTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 

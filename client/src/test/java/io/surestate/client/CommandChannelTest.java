@@ -32,9 +32,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A scripted server shows which way each command takes. */
+@Tag("slow")
 class CommandChannelTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The timeout is so long that a call which waited for it would fail the test by its own time limit. */
 @Timeout(120)
+@Tag("slow")
 class HedgingTest {
     private static final Duration HOURS = Duration.ofHours(3);
 

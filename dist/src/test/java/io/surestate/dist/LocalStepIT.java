@@ -143,6 +143,7 @@ class LocalStepIT {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), addresses + "\n" + cpus + "\n\n\n");
     }
 
+    @Tag("slow")
     @Test
     void aTaskFindsWhatItFindsUnderSsctl() throws IOException {
         assertSameAsSsctl(
@@ -186,6 +187,7 @@ class LocalStepIT {
         assertSameAsSsctl("chmod +x wrapper; " + script, expected);
     }
 
+    @Tag("slow")
     @Test
     void aNonBlockingPipeGetsAllOutput() throws IOException {
         Files.writeString(directory.resolve("reader.pl"), """
@@ -202,6 +204,7 @@ class LocalStepIT {
         assertThat(run("perl reader.pl srun seq 200000").output()).isEqualTo("1288895");
     }
 
+    @Tag("slow")
     @Test
     void aTaskFindsTheInstallationOfSsctl() throws IOException {
         Files.createSymbolicLink(directory.resolve("ssctl"), Path.of(SSCTL));
@@ -215,6 +218,7 @@ class LocalStepIT {
         assertThat(run(WITH_JVM + "srun printenv SURESTATE_HOME").output()).isEqualTo(home);
     }
 
+    @Tag("slow")
     @Test
     void aClosedInputIsEmpty() {
         assertThat(run("srun readlink /proc/self/fd/0 <&-").output()).isEqualTo("/dev/null\n");
@@ -244,6 +248,7 @@ class LocalStepIT {
         await().atMost(SOON).until(() -> second.text().contains("second"));
     }
 
+    @Tag("slow")
     @Test
     void immediateEndsTheWaitOfTheFirstAndOfAParkedStep() {
         String refusal =
@@ -255,6 +260,7 @@ class LocalStepIT {
                 """).lines()).containsExactly(refusal, "1", refusal, "9", "patient");
     }
 
+    @Tag("slow")
     @Test
     void aSignalStopsTheTaskBeforeSrunExits() throws InterruptedException {
         Shell.Running srun = shell.start(bash(
@@ -275,6 +281,7 @@ class LocalStepIT {
                 """ + script).output().replace(StepProtocol.SLOT_WAIT_MESSAGE + "\n", "");
     }
 
+    @Tag("slow")
     @Test
     void waitingStepsKeepTheirOrderAndAllThatTheyInherit() {
         assertThat(runFarm("""
@@ -294,6 +301,7 @@ class LocalStepIT {
                         "143 1 3 4");
     }
 
+    @Tag("slow")
     @Test
     void aStepThatWaitsHoldsUpNoSmallerOne() {
         assertThat(run("""
@@ -316,6 +324,7 @@ class LocalStepIT {
                 .containsExactly(StepProtocol.SLOT_WAIT_MESSAGE, "srun: error: the job has ended", "1");
     }
 
+    @Tag("slow")
     @Test
     void aBurstOfStepsNeverSharesAGpu() throws IOException {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n8\n3\n\n");
@@ -326,6 +335,7 @@ class LocalStepIT {
                 """).output()).isEqualTo("30\n");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(delimiter = '~', quoteCharacter = '"', textBlock = """
             A=$'gr\\xfcn' srun -t 5 sh -c 'printf %s "$A$0" | od -An -tx1' $'\\xe9' ~ 67 72 fc 6e e9
@@ -346,6 +356,7 @@ class LocalStepIT {
         assertThat(run(script).output().strip()).isEqualTo(expected);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"7, 7 8", "'', 0 1", "x, 0 1", "9999999999, 0 1"})
     void stepsShareTheirNumbersWithSrunsOfEarlierReleases(String counter, String expected) {
@@ -357,6 +368,7 @@ class LocalStepIT {
                 .isEqualTo(expected);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aStepLocksItsSlotsAndAvoidsThoseOfEarlierReleases(boolean ownJvm) throws IOException {
@@ -382,6 +394,7 @@ class LocalStepIT {
                         "go");
     }
 
+    @Tag("slow")
     @Test
     void aStepAsksAgainIfAnEarlierReleaseLocksItsSlotFirst() throws IOException {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n2\n2\n\n");
@@ -395,6 +408,7 @@ class LocalStepIT {
                 """).output()).isEqualTo("b\n");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"16384, runs", "16385, busy"})
     void beyondItsLimitOfProbesTheOwnerTakesANodeWithALockForFull(String cpus, String expected) throws IOException {
@@ -406,6 +420,7 @@ class LocalStepIT {
                 .isEqualTo(expected);
     }
 
+    @Tag("slow")
     @Test
     void anImmediateStepIsNotRefusedWhileAnEarlierReleaseTakesANumber() {
         assertThat(run(RELEASED_LOCK + "hold 0; srun -I ls go & await grep -qs wait ../steps/journal; touch go; wait")
@@ -413,6 +428,7 @@ class LocalStepIT {
                 .isEqualTo("go\n");
     }
 
+    @Tag("slow")
     @Test
     void signalsReachTheTaskAndStrictModeNeedsASecondInterrupt() {
         assertThat(run("""

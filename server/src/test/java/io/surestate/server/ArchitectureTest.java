@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.surestate.api.v1.ReadOptions;
@@ -16,6 +17,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.replication.apply.Views;
 
 @AnalyzeClasses(packages = "io.surestate.server", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_RAFT_PACKAGE_KNOWS_RATIS = noClasses()

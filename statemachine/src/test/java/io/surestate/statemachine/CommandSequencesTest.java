@@ -40,6 +40,7 @@ class CommandSequencesTest {
     private static final int NUMBERS = 16 * 1_000;
     private static final long DAY_MILLIS = 86_400_000;
 
+    @Tag("slow")
     @Property(tries = 120, shrinking = ShrinkingMode.BOUNDED)
     void replicasAgreeInMemory(@ForAll @Size(60) List<@IntRange(max = NUMBERS) Integer> numbers) throws IOException {
         check(numbers, InMemoryStateStore::open, 20);

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies real files with the agent's helper. As root, it reads them as the account nobody. */
+@Tag("slow")
 class DataSetCacheTest {
     private static final boolean ROOT = Tools.find().privileged();
     private static final Account NOBODY = new Account("nobody", 65_534, 65_534, List.of(65_534L), "/");

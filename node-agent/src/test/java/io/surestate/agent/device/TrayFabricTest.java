@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Follows a tray through its states in the NVLink fabric, from the output of nvidia-smi to what the agent reports. */
+@Tag("slow")
 class TrayFabricTest {
     private static final String HEALTHY = "<summary>Healthy</summary>";
     private static final String REGISTERING =

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real scripts, whose fabric is a directory, around simulated tasks. Hooks run only when the test lets them. */
+@Tag("slow")
 class AttachStageTest {
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final Map<String, String> conditions = new HashMap<>();

@@ -40,6 +40,7 @@ class StepEndTest extends StepFixture {
         return step;
     }
 
+    @Tag("slow")
     @Test
     void aStoppedStepEndsWithItsDaemonsAndKeepsItsLastOutput() throws IOException, InterruptedException {
         Process step = running(attach(plan(HIDDEN_DAEMON + HANG, 1), ""));
@@ -59,6 +60,7 @@ class StepEndTest extends StepFixture {
         assertDaemonEnded();
     }
 
+    @Tag("slow")
     @Test
     void theDaemonOfAStepThatEndedByItselfStaysUntilItsOwnStepIsReaped() throws IOException, InterruptedException {
         assertThat(run(plan(DAEMON, 1)).waitFor()).isZero();
@@ -72,6 +74,7 @@ class StepEndTest extends StepFixture {
         assertDaemonEnded();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"run", "terminal"})
     void reapEndsARankWithoutSupervisorAndVariables(String mode) throws IOException, InterruptedException {
@@ -86,6 +89,7 @@ class StepEndTest extends StepFixture {
         assertThat(daemonRuns()).isFalse();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"run", "terminal"})
     void noRankStartsAfterReap(String mode) throws IOException, InterruptedException {
@@ -96,6 +100,7 @@ class StepEndTest extends StepFixture {
         assertThat(result(step("", mode, "s"))).isEqualTo(new Result(143, ""));
     }
 
+    @Tag("slow")
     @Test
     void reapTakesTheOutputOfAStepWhoseAttachIsGone() throws IOException, InterruptedException {
         String plan = plan("exec yes runs", 1);
@@ -119,6 +124,7 @@ class StepEndTest extends StepFixture {
         assertThat(step.waitFor()).isEqualTo(137);
     }
 
+    @Tag("slow")
     @Test
     void aStepEndsWithItsReader() throws IOException, InterruptedException {
         Process step = running(run(plan("trap '' PIPE; exec flock held sh -c 'yes runs; tail -f /dev/null'", 1)));
@@ -129,6 +135,7 @@ class StepEndTest extends StepFixture {
         assertThat(daemonRuns()).isFalse();
     }
 
+    @Tag("slow")
     @Test
     void allOutputInALargePipeArrives() throws IOException, InterruptedException {
         // 1031 is F_SETPIPE_SZ.
@@ -137,6 +144,7 @@ class StepEndTest extends StepFixture {
         assertThat(result(step).output().lines().count()).isEqualTo(500_000);
     }
 
+    @Tag("slow")
     @Test
     void anUnwritableOutputFileFailsTheStepAndLeavesNoRank() throws IOException, InterruptedException {
         Result result = result(attach(plan("exec tail -f /dev/null", 2) + "output absent/file\0", ""));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls the programs as the srun of 0.4.0 does. The names and exit codes are spelt out, because they must not change. */
+@Tag("slow")
 class StepModesTest extends StepFixture {
     private static final String RANK_1_HANGS = "[ $RANK = 0 ] || exec tail -f /dev/null; ";
 

@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Submit directories, output files, variables and the time limit signal, with real processes. */
+@Tag("slow")
 class BatchTaskTest {
     private static final long HOUR = 3_600_000;
     private static final String TRAPS =

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What real processes can do between SIGTERM and SIGKILL. The node's own grace is 300 ms. */
+@Tag("slow")
 class StopGraceTest {
     private static final long HOUR = 3_600_000;
     private static final String SAVE = "sh -c \"echo saving; until test -e $GO; do sleep 0.05; done; echo saved\"";

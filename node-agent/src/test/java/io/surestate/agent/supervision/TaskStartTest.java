@@ -20,10 +20,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From the word that a task is to run to its program, whoever dies or hangs on the way. */
+@Tag("slow")
 class TaskStartTest {
     private static final int BURST = Integer.getInteger("surestate.burst", 500);
     private static final DesiredTask ENDS = Tasks.command(1, List.of("true"));

@@ -20,9 +20,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ProcessWatchdogTest {
     /** Of an agent that does not live, so that the watchdog leaves when its work is done. */
     private static final ProcessId NOBODY = new ProcessId(1L << 22, 1);

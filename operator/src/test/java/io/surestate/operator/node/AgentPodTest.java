@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command of the agent's pod with its volumes, on a node whose files are a directory, and with a shell script as the agent. */
+@Tag("slow")
 class AgentPodTest {
     private static final String RUN_POD = "src/test/resources/io/surestate/operator/harness/run-pod.sh";
 

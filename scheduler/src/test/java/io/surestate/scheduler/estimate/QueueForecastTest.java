@@ -6,9 +6,11 @@ import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.statemachine.state.value.PendingJob;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class QueueForecastTest {
     /** The forecasts share one simulation among all jobs, and keep their copies of the nodes while the cluster changes. */
     @ParameterizedTest

@@ -41,6 +41,7 @@ class RedfishProviderTest {
                 () -> 0);
     }
 
+    @Tag("slow")
     @Test
     void switchesEachSystemOnceAndCountsOnlyOffAsOff() throws IOException {
         try (RedfishMock bmc = new RedfishMock()) {
@@ -73,6 +74,7 @@ class RedfishProviderTest {
                 () -> 0);
     }
 
+    @Tag("slow")
     @Test
     void aPinnedCertificateNeedNotNameTheHostAndNoOtherGetsThePassword() throws Exception {
         Path file = directory.resolve("bmc.p12");
@@ -98,6 +100,7 @@ class RedfishProviderTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -113,6 +116,7 @@ class RedfishProviderTest {
                 .hasMessageContaining(problem);
     }
 
+    @Tag("slow")
     @Test
     void showsWhyAnActionWasRefusedAndDoesNotRepeatOneThatMayHaveRun() throws IOException {
         try (RedfishMock bmc = new RedfishMock()) {
@@ -127,6 +131,7 @@ class RedfishProviderTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "503, Base.1.8.ServiceTemporarilyUnavailable",

@@ -10,11 +10,13 @@ import io.surestate.sim.trace.TraceBounds;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Average bounded slowdowns that others published; the replay must come to the same. */
+@Tag("slow")
 class PublishedFiguresTest {
     private static final String LUBLIN = "swf/lublin_256.swf.gz";
     private static final String HPC2N = "swf/HPC2N-2002-2.2-cln.swf.gz";

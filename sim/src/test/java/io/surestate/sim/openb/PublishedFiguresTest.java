@@ -9,9 +9,11 @@ import io.surestate.sim.trace.TraceBounds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two seeds over the published trace, where its files are at hand. */
+@Tag("slow")
 class PublishedFiguresTest {
     private static final String NODES = "openb/openb_node_list_gpu_node.csv";
     private static final String PODS = "openb/openb_pod_list_default.csv";

@@ -65,6 +65,7 @@ class ModelTest {
             "released",
             "stale");
 
+    @Tag("slow")
     @Property(tries = 80, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
     void theCoreIsWhatTheModelIsInMemory(@ForAll @Size(200) List<@IntRange(max = NUMBERS) Integer> numbers)
             throws IOException {
@@ -125,6 +126,7 @@ class ModelTest {
         }
     }
 
+    @Tag("slow")
     @Property(tries = 20, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
     void leasesAreWhatTheModelSays(@ForAll @Size(150) List<@IntRange(max = NUMBERS) Integer> numbers)
             throws IOException {

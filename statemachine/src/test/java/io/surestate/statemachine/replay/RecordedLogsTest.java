@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code swarm-*} are the committed logs of seeds of the simulation. A failure means that servers of two versions would diverge: put
  * the change behind a feature level, and do not record the log again.
  */
+@Tag("slow")
 class RecordedLogsTest {
     static final Path LOGS = Path.of("src/test/resources/logs");
 

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the client's view promises, against real servers. */
+@Tag("slow")
 class ClusterViewContractTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 

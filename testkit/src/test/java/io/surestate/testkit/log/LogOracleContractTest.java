@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class LogOracleContractTest extends ReplicatedLogContract {
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;
 

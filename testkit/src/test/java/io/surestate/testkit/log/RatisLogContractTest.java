@@ -2,7 +2,9 @@ package io.surestate.testkit.log;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class RatisLogContractTest extends ReplicatedLogContract {
     @Override
     LogGroup open(Path directory) {

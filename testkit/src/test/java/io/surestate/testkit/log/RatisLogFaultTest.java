@@ -21,10 +21,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ratis closes a log over a failure of its state, and says nothing: the server must hear of it, or it goes on without a log. */
+@Tag("slow")
 class RatisLogFaultTest {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int SNAPSHOT_EVERY_ENTRIES = 5;

@@ -100,6 +100,7 @@ class JvmClusterTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aRetriedRequestGetsItsFirstAnswerThroughALeaderChange() {
         ClusterLayout layout = ClusterLayout.of(directory, 3);
@@ -223,6 +224,7 @@ class JvmClusterTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aClientThatStartsAtAFollowerMovesToTheLeader() {
         ClusterLayout layout = ClusterLayout.of(directory, 3);

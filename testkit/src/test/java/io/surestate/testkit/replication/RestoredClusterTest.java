@@ -36,10 +36,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients of the old cluster meet when a restored one answers at its address. */
+@Tag("slow")
 class RestoredClusterTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 

@@ -26,10 +26,12 @@ import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Units, consumables, rules, history limits and queue settings as files, and the export of a whole configuration. */
+@Tag("slow")
 class ConfigurationExportTest {
     private static final List<String> OWN_COMMANDS =
             List.of("units list", "consumables list", "rules list", "cluster queue");

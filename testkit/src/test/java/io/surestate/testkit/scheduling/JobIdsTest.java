@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever id a command prints names its job in every call. The caller is an admin who names no tenant. */
+@Tag("slow")
 class JobIdsTest {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static JvmCluster cluster;

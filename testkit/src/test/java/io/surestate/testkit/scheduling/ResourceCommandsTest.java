@@ -31,10 +31,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster's configuration as files: ssctl, HTTP and the watch on a real server. */
+@Tag("slow")
 class ResourceCommandsTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 

@@ -37,9 +37,11 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gang of four nodes gets the same ones however it is submitted, on racks that have 18, 2, 3 and 5 nodes free. */
+@Tag("slow")
 class SameShapeTest {
     private static final List<Node> NODES = FakeNodes.parse("nodes", "4xnvl72").all();
     private static final int RACK = 18;

@@ -19,6 +19,7 @@ class RegionSimulationTest {
         assertThat(counts).containsKeys("remote-start", "local-start", "rerouted", "timeout", "backup", "cancel");
     }
 
+    @Tag("slow")
     @Test
     void noJobStartsTwiceOrIsLost() {
         play(100);

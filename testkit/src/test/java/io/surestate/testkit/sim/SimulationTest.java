@@ -42,6 +42,7 @@ class SimulationTest {
         return Seeds.regressions();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("seeds")
     void everythingHoldsUnderFaultsAndComesToAnEnd(long seed) {
@@ -205,6 +206,7 @@ class SimulationTest {
         assertThat(seen.get("wall-jump")).isGreaterThan(8 * seeds);
     }
 
+    @Tag("slow")
     @Test
     void seedsAreNamedByCountByRangeOrOneByOne() {
         assertThat(Seeds.parse("3")).containsExactly(1L, 2L, 3L);

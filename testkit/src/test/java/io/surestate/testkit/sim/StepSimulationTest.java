@@ -22,9 +22,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Drives a {@link StepOwner} through killed sruns, lost nodes and replies, older sruns, restarts of the agent and a full disk. */
+@Tag("slow")
 class StepSimulationTest {
     private static final int NODES = 4;
     private static final int CPUS = 4;

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks the seven rules of the queue on small random clusters, against exhaustive search. {@code -Drules.seeds=100000} makes a long
  * run, and {@code -Drules.only=17,42} repeats some clusters. {@code -Drules.learning=100} gives all of them the queue that learns, see {@link Driver.Mode}.
  */
+@Tag("slow")
 class QueueRulesTest {
     private static final int SEEDS_DEFAULT = 200;
 

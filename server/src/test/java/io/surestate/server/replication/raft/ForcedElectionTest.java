@@ -33,10 +33,12 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.NetUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with a snapshot and an empty log, whose only peer refuses pre-votes and never answers a real vote. */
+@Tag("slow")
 class ForcedElectionTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 

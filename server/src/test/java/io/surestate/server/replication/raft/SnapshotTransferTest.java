@@ -56,6 +56,7 @@ class SnapshotTransferTest {
     private Duration electionTimeout = Duration.ofSeconds(2);
     private final List<Voter> voters = List.of(voter("s1"), voter("s2"));
 
+    @Tag("slow")
     @Test
     void sendsManySmallFilesInOneAttempt() throws Exception {
         writeSnapshot(FILES, 10);
@@ -66,6 +67,7 @@ class SnapshotTransferTest {
         assertThat(follower.chunks).as("each file and the manifest, once").hasValue(FILES + 1);
     }
 
+    @Tag("slow")
     @Test
     void startsAgainAfterTheFollowerFailedAChunk() throws Exception {
         writeSnapshot(2, 5 << 20);
@@ -76,6 +78,7 @@ class SnapshotTransferTest {
         assertThat(follower.chunks).hasValueGreaterThanOrEqualTo(3 + 11);
     }
 
+    @Tag("slow")
     @Test
     void aSnapshotThatIsDamagedOnArrivalIsRefusedAndSentAgain() throws Exception {
         writeSnapshot(2, 100);
@@ -91,6 +94,7 @@ class SnapshotTransferTest {
         assertThat(follower.installs).hasValue(2);
     }
 
+    @Tag("slow")
     @Test
     void aDamagedFileIsReportedByTheSenderAndItsTransferLeavesNothing() throws Exception {
         writeSnapshot(2, 5 << 20);
@@ -140,6 +144,7 @@ class SnapshotTransferTest {
                 .containsExactly("Snapshot of revision 1000 sent to server s2");
     }
 
+    @Tag("slow")
     @Test
     void acceptsAReplyThatArrivesBeforeTheSendReturns() throws Exception {
         SnapshotTransfer transfer = new SnapshotTransfer(() -> true, () -> {}, () -> {});
@@ -154,6 +159,7 @@ class SnapshotTransferTest {
         assertThat(last.getRequestIndex()).isEqualTo(FILES - 1);
     }
 
+    @Tag("slow")
     @Test
     void sendsNoMoreThanTheWindowWithoutAReply() {
         SnapshotTransfer transfer = new SnapshotTransfer(() -> true, () -> {}, () -> {});

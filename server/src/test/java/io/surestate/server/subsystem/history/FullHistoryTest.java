@@ -19,11 +19,13 @@ import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills a history of 1Mi with jobs that end a minute apart. */
+@Tag("slow")
 class FullHistoryTest {
     private final BatchCluster cluster = new BatchCluster().node("n", 8);
     private int jobs;
