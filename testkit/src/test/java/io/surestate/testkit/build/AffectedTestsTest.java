@@ -79,6 +79,19 @@ class AffectedTestsTest {
     }
 
     @Test
+    void aTestThatReadsSourcesIsAffectedByThoseOfAnyModule() throws Exception {
+        write("low/src/test/java/io/surestate/low/MainSourcesTest.java", "file(module + \"/src/main/java\")");
+        write("low/src/test/java/io/surestate/low/TestSourcesTest.java", "file(module + \"/src/test/java\")");
+        commit();
+        run("git", "tag", "--force", "start");
+
+        write("high/src/test/java/io/surestate/high/Fixture.java", "\n");
+        assertThat(affected()).contains("TestSourcesTest").doesNotContain("MainSourcesTest");
+        write("high/src/main/java/io/surestate/high/Provider.java", "\n");
+        assertThat(affected()).contains("MainSourcesTest");
+    }
+
+    @Test
     void namesTheLongAreas() throws Exception {
         write("high/src/test/java/io/surestate/high/Fixture.java", "\n");
 
