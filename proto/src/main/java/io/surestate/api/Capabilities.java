@@ -1,7 +1,6 @@
 package io.surestate.api;
 
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.Resources;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -37,10 +36,5 @@ public final class Capabilities {
                         spec.getNicsList().stream().map(nic -> problem("nics.capabilities", nic.getCapabilitiesList())))
                 .flatMap(Optional::stream)
                 .findFirst();
-    }
-
-    /** Whether a device request of the task names any. */
-    public static boolean areRequired(Resources request) {
-        return request.getDevicesList().stream().anyMatch(device -> device.getCapabilitiesCount() > 0);
     }
 }

@@ -22,11 +22,6 @@ public final class PageFill {
         return count >= size || (count > 0 && bytes > ApiLimits.PAGE_BYTES_MAX);
     }
 
-    /** As {@link #full()}, for items that may be large themselves. */
-    public boolean fullFor(Message item) {
-        return count >= size || (count > 0 && bytes + item.getSerializedSize() > ApiLimits.PAGE_BYTES_MAX);
-    }
-
     public void add(Message item) {
         add(item.getSerializedSize());
     }

@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Turns a script with {@code #SURESTATE} directives, or with none, into a job in which every task runs it. */
@@ -37,11 +36,6 @@ final class BatchScript {
     private static final class Lines {
         @Mixin
         private final JobOptions options = new JobOptions();
-    }
-
-    /** Returns the parser for directives. */
-    static CommandSpec lines() {
-        return CommandSpec.forAnnotatedObject(new Lines());
     }
 
     /**

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -75,11 +74,6 @@ public final class JobSubmit extends ClusterCommand {
 
     public JobSubmit(CliContext context, Connection connection) {
         super(context, connection);
-    }
-
-    /** The options that the {@code #SURESTATE} lines of a batch script take. */
-    public static CommandSpec scriptOptions() {
-        return BatchScript.lines();
     }
 
     @Override
