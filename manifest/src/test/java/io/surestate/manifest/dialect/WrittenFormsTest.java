@@ -67,7 +67,7 @@ class WrittenFormsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsWindowsFiles(String charset) throws IOException {
-        String text = Text.decode(("\uFEFFname: j\r\ncommand: |\r\n  echo grün\r\n---\r\n").getBytes(charset));
+        String text = Text.decode("\uFEFFname: j\r\ncommand: |\r\n  echo grün\r\n---\r\n".getBytes(charset));
         assertThat(new ManifestReader()
                         .readJob("f", text)
                         .getSpec()
