@@ -3,7 +3,7 @@
 # The Java class OwnerProtocol describes the ticket and the requests to the agent.
 use strict;
 
-my ($F_DUPFD, $F_SETFD, $F_SETLK, $F_RDLCK, $F_WRLCK, $LOCK_AT_ONCE, $O_PATH) = (0, 2, 6, 0, 1, 6, 010000000);
+my ($F_DUPFD, $F_SETFD, $F_SETLK, $F_WRLCK, $LOCK_AT_ONCE, $O_PATH) = (0, 2, 6, 1, 6, 010000000);
 my ($AF_UNIX, $SOCK_STREAM, $MSG_NOSIGNAL) = (1, 1, 0x4000);
 my ($TICKET_MAX, $RETRY_SECONDS, $SILENT_RETRIES, $SERVICE_ATTEMPTS, $QUEUED) = (2**48, 0.05, 100, 3, "queued\n");
 # Only so many sruns of a job are planned at one time, each under a start lock.
@@ -12,7 +12,7 @@ my $START_LOCKS = 4;
 my ($work, @arguments) = ($ENV{SURESTATE_HOSTFILE} =~ s{/[^/]+/[^/]+\z}{}r, @ARGV);
 my ($host_file, $start_path, $copy) = map { "$work/.surestate-batch/$_" } 'hostfile', 'start-' . $$ % $START_LOCKS, 'ssctl-srun.pl';
 my $home = $ENV{SURESTATE_HOME} = __FILE__ eq $copy ? $ENV{SURESTATE_HOME} : __FILE__ =~ s{/lib/[^/]*\z}{}r;
-my ($ticket, $life, $owner, $start_lock, $slot_file);
+my ($ticket, $life, $owner, $start_lock);
 my %inherited = map { $_ => $SIG{$_} // 'DEFAULT' } qw(PIPE QUIT TTIN XFSZ);
 
 # The client ignores some signals, which the next program must not inherit.
@@ -30,9 +30,9 @@ sub connect_in {
     return connect($new, pack 'S Z108', $AF_UNIX, '/proc/self/fd/' . fileno($parent) . "/$name") ? $new : undef;
 }
 
-# Lets the next program inherit the locks and the connection to the agent, and returns their descriptors.
+# Lets the next program inherit the lock and the connection to the agent, and returns their descriptors.
 sub keep_across_exec {
-    return map { fcntl($_, $F_SETFD, 0) && fileno $_ } $life // (), $owner // (), $slot_file // ();
+    return map { fcntl($_, $F_SETFD, 0) && fileno $_ } $life // (), $owner // ();
 }
 
 sub release_start_lock {
@@ -78,42 +78,18 @@ sub resume {
     return;
 }
 
-# The layout is that of struct flock. The kernel releases the lock however srun ends.
-sub set_lock {
-    my ($file, @type_and_range) = @_;
-    return fcntl $file, $F_SETLK, my $lock = pack 's x6 q q x8', @type_and_range;
-}
-
-# Locks all ranges or none, since closing a file releases its locks.
-sub lock_slots {
-    my (@ranges) = @_;
-    open my $file, '<', "$work/.surestate-slots" or return;
-    return '' if grep { !set_lock($file, $F_RDLCK, split) } @ranges;
-    $slot_file = $file;
-    return 'locked';
-}
-
 sub take_ticket {
     open $life, '>>', "$work/.surestate-sruns" or die "srun: $work/.surestate-sruns: $!\n";
     for (1 .. $SILENT_RETRIES) {
-        return if set_lock($life, $F_WRLCK, $ticket = int rand $TICKET_MAX, 1);
+        # The layout is that of struct flock. The kernel releases the lock however srun ends.
+        return if fcntl $life, $F_SETLK, my $lock = pack 's x6 q q x8', $F_WRLCK, $ticket = int rand $TICKET_MAX, 1;
     }
     die "srun: $work/.surestate-sruns: $!\n";
-}
-
-# An agent up to 0.6.0 owns no steps, and touches its own srun when it starts. After a downgrade, that srun takes over.
-sub follow_downgrade {
-    my $older = $work =~ s{(?:/[^/]+){3}\z}{/lib/slurm/srun}r;
-    return if !-f $older || (stat _)[10] < (stat "$work/.surestate-owner")[9];
-    unlink "$work/.surestate-owner";
-    return become($older, @arguments);
 }
 
 # Returns the agent's answer, also if it restarts meanwhile. What follows the answer "queued" is for the shell to read.
 sub ask_owner {
     my ($request) = @_;
-    # A step that starts over takes its locks anew.
-    undef $slot_file;
     for (my $retries = 1; -e $host_file; $retries++) {
         my $answer = '';
         send $owner, "$ticket $request\n", $MSG_NOSIGNAL if $owner ||= connect_in($work, '.surestate-owner');
@@ -121,7 +97,6 @@ sub ask_owner {
         wait_outside('for slots') if $answer eq $QUEUED;
         return $answer if chomp $answer;
         undef $owner;
-        follow_downgrade();
         last if !-S "$work/.surestate-owner";
         warn "srun: waiting for the agent of this node\n" if $retries == $SILENT_RETRIES;
         select undef, undef, undef, $RETRY_SECONDS;
@@ -149,7 +124,6 @@ sub plan_step {
 }
 
 sub become_jvm {
-    undef $slot_file;
     keep_across_exec();
     $ENV{SURESTATE_SRUN_TICKET} = $ticket // '';
     return become('/bin/sh', "$home/bin/ssctl", qw(slurm srun), @arguments);
@@ -167,8 +141,6 @@ if (__FILE__ eq $copy) {
     # The launcher has saved exported Bash functions in Base64. If it runs again, it saves only what the environment then has.
     my @lines = map { chr(32 + length() * 3 / 4) . tr{A-Za-z0-9+/}{ -_}r } delete($ENV{SURESTATE_CALLER_FUNCTIONS}) =~ m{[\w+/]+}g;
     %ENV = (%ENV, join('', map { unpack 'u', $_ } @lines) =~ /([^=\0]+)=([^\0]*)/g) if @lines;
-    # See the Java class LockedSlots.
-    become_jvm() if !-S "$work/.surestate-owner";
     take_ticket();
     # The agent counts its connections for the job's memory allowance.
     $owner = connect_in($work, '.surestate-owner');

@@ -37,7 +37,6 @@ sub store {
 # Each returns its answer, or nothing with the error in $!.
 my %OPERATIONS = (
     owner    => \&ask_owner,
-    lock     => \&lock_slots,
     contains => \&contains,
     resolve  => sub { sysopen my $file, $_[0], $O_PATH or return; readlink '/proc/self/fd/' . fileno $file },
     truncate => sub { !-f $_[0] || truncate($_[0], 0) ? '' : () },

@@ -17,8 +17,6 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.surestate.api.v1.QueueSettings;
-import io.surestate.slurm.SlurmMode;
 import java.util.Set;
 
 /** These rules cover the three modules of ssctl. */
@@ -66,21 +64,6 @@ class ArchitectureTest {
             .resideInAnyPackage(TRANSLATION)
             .should()
             .dependOnClassesThat(resideInAPackage("io.surestate.slurm..").and(not(resideInAnyPackage(TRANSLATION))));
-
-    @ArchTest
-    static final ArchRule ONLY_SLURM_MODE_ASKS_WHICH_MODE_IS_SET = noClasses()
-            .that()
-            .resideInAPackage("io.surestate.slurm.*..")
-            .should()
-            .callMethod(QueueSettings.class, "getStrictSlurm")
-            .orShould()
-            .callMethod(QueueSettings.class, "getSlurmEdition")
-            .orShould()
-            .accessField(SlurmMode.class, "EDITION_1")
-            .orShould()
-            .accessField(SlurmMode.class, "EDITION_2")
-            .orShould()
-            .accessField(SlurmMode.class, "EDITION_3");
 
     @ArchTest
     static final ArchRule THE_CORE_IS_KNOWN_THROUGH_THE_SIMULATOR_ALONE = noClasses()

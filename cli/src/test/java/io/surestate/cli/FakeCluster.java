@@ -11,6 +11,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.Roles;
+import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.CancelJobResponse;
@@ -46,6 +48,7 @@ import io.surestate.api.v1.GetTopologyResponse;
 import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.HoldPlanRequest;
 import io.surestate.api.v1.HoldPlanResponse;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.LedgerGrpc;
@@ -65,6 +68,8 @@ import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListRefusedAgentsRequest;
 import io.surestate.api.v1.ListRefusedAgentsResponse;
+import io.surestate.api.v1.ListReservationsRequest;
+import io.surestate.api.v1.ListReservationsResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListResourcesResponse;
 import io.surestate.api.v1.ListServersRequest;
@@ -108,6 +113,8 @@ import io.surestate.api.v1.UnfreezeResponse;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
+import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.api.v1.WhoAmIResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -169,6 +176,7 @@ public final class FakeCluster implements AutoCloseable {
                     .addService(new FakeForecasts())
                     .addService(new FakeScheduling())
                     .addService(new FakeConfiguration())
+                    .addService(new FakeAccess())
                     .addService(new FakeNodes())
                     .addService(new FakeServers())
                     .addService(new FakeLedger())
@@ -241,12 +249,29 @@ public final class FakeCluster implements AutoCloseable {
             if (replies.containsKey(ListResourcesRequest.class)) {
                 scripted(request, caller, ListResourcesResponse.getDefaultInstance());
             } else {
-                super.listResources(request, caller);
+                caller.onNext(ListResourcesResponse.getDefaultInstance());
+                caller.onCompleted();
             }
         }
     }
 
+    private static final class FakeAccess extends AccessGrpc.AccessImplBase {
+        @Override
+        public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> caller) {
+            caller.onNext(WhoAmIResponse.newBuilder()
+                    .setIdentity(Identity.newBuilder().setPrincipal(Roles.ANONYMOUS))
+                    .build());
+            caller.onCompleted();
+        }
+    }
+
     private final class FakeScheduling extends SchedulingGrpc.SchedulingImplBase {
+        @Override
+        public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> caller) {
+            caller.onNext(ListReservationsResponse.getDefaultInstance());
+            caller.onCompleted();
+        }
+
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> caller) {
             if (topologyHangs) {

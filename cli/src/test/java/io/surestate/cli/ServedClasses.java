@@ -54,10 +54,8 @@ final class ServedClasses {
                     "slurm.step.InputFeed",
                     "slurm.step.JobConnection",
                     "slurm.step.JvmSrun",
-                    "slurm.step.LockedSlots",
                     "slurm.step.PmiPort",
                     "slurm.step.StepCoordinator",
-                    "slurm.step.StepRelay",
                     "slurm.submit.InteractiveJob")
             + ")(\\$.*)?");
 

@@ -1,7 +1,6 @@
 package io.surestate.command;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.step.SlotRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,12 +13,6 @@ import java.util.regex.Pattern;
 public interface SrunProcess {
     /** Returns the agent's answer to a request for slots. It waits while the step is queued, or while the agent restarts. */
     String askOwner(String request) throws IOException;
-
-    /**
-     * Takes shared locks on all these bytes of the job's file of slots, or on none if one is locked exclusively. They last until the process
-     * ends, and it must not ask the owner meanwhile.
-     */
-    boolean lockSlots(List<SlotRange> ranges) throws IOException;
 
     /** Returns whether the start of a file can be read and has a match. The pattern must mean the same in Perl. */
     boolean contains(Path file, int bytesMax, Pattern pattern);

@@ -46,13 +46,6 @@ class LocalStepIT {
             queue() { "$@" <&0 & await grep -qx sh /proc/$!/comm; }
             """;
 
-    /** This locks a byte of the file of slots while a command runs, as an srun up to 0.6.0 does. MixedStepsTest has the real ones. */
-    private static final String RELEASED_LOCK = """
-            locking() { perl -e 'open F, "+<", ".surestate-batch/slots"; fcntl F, 6, $_ = pack "s x6 q q x8", 1, shift, 1 or exit 1; system @ARGV' "$@"; }
-            hold() { locking $1 sh -c 'touch held; until test -e go; do sleep 0.02; done' & await test -e held; }
-            gpu=$((1 + (1 << 20)))
-            """;
-
     @TempDir
     static Path sockets;
 
@@ -120,8 +113,6 @@ class LocalStepIT {
         owner.add(new TaskDirectory(root), List.of("n1"));
         Files.createDirectory(directory.resolve(".surestate"));
         Files.createDirectory(directory.resolve(".surestate-batch"));
-        Files.createSymbolicLink(
-                directory.resolve(".surestate-batch/slots"), Path.of("..", StepProtocol.SHARED_SLOTS_FILE));
         allocate("n1 slots=1\n", "host1", "2");
         Map<String, String> variables = new HashMap<>(Map.of(
                 "SURESTATE_HOSTFILE", directory + "/.surestate/hostfile",
@@ -171,20 +162,29 @@ class LocalStepIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
-        srun ./wrapper ~ id=unset
-        srun --mpi=none ./wrapper ~ id=unset
-        SLURM_STEP_ID=7 srun ./wrapper ~ id=unset
-        srun env A=b sh ./program ~ id=0
-        srun ./wrapper /proc/self/mem ~ id=unset
-        SLURM_SURESTATE_STRICT=1 srun ./wrapper ~ id=0
-        srun -u sh -c "test -t 1 || echo pipe" ~ pipe
+        srun ./wrapper ~ id=0
+        srun -n2 --mpi=none ./wrapper ~ id=0
+        SLURM_STEP_ID=7 srun ./wrapper ~ id=0
+        srun ./wrapper /proc/self/mem ~ id=0
+        PATH=$PWD/mpi4:$PATH srun ./wrapper ~ id=unset
+        PATH=$PWD/mpi4:$PATH srun -n2 --mpi=none ./wrapper ~ id=unset
+        PATH=$PWD/mpi4:$PATH srun -n2 ./wrapper ~ id=0
+        PATH=$PWD/mpi4:$PATH srun env A=b sh ./program ~ id=0
+        PATH=$PWD/mpi4:$PATH srun env | grep ^SLURM_STEP_ID ~ SLURM_STEP_ID=0
+        srun sh -c ': module load OpenMPI/4.1; ./wrapper' ~ id=unset
         """)
     @Tag("slurm")
-    void onlyStrictModeGivesOneTaskItsStepIdUnaskedOrATerminal(String script, String expected) throws IOException {
+    void aTaskHasItsStepIdUnlessItMayRunOpenMpi4Alone(String script, String expected) throws IOException {
         Files.writeString(directory.resolve("program"), "echo id=${SLURM_STEP_ID-unset}\n");
         Files.writeString(directory.resolve("wrapper"), "#!/bin/sh\nexec sh program\n");
 
-        assertSameAsSsctl("chmod +x wrapper; " + script, expected);
+        Files.createFile(Files.createDirectory(directory.resolve("mpi4")).resolve("orted"));
+
+        // The machine's own Open MPI must not be on the PATH.
+        assertSameAsSsctl("""
+                chmod +x wrapper mpi4/orted; mkdir -p bin; ln -sf /usr/bin/* bin; rm -f bin/orted
+                PATH=$SURESTATE_SCRIPTS/slurm:$PWD/bin
+                """ + script, expected);
     }
 
     @Tag("slow")
@@ -342,7 +342,6 @@ class LocalStepIT {
             mkdir $'\\xe9'; cd $'\\xe9'; echo old >$'\\xfc'; srun -t 5 -o $'\\xfc' echo new; cat * ~ new
             srun -t 5 cat <(echo piped) ~ piped
             srun printenv SURESTATE_STEP ~ main.0.0
-            rm .surestate-batch/slots; srun echo runs ~ runs
             diff <(grep SigIgn /proc/self/status) <(srun -t 5 grep SigIgn /proc/self/status) && echo same ~ same
             PERL5OPT=-Mabsent PERLIO=:utf8 PERL_UNICODE=SDA srun -n2 printenv PERL5OPT | uniq ~ -Mabsent
             PATH=$SURESTATE_SCRIPTS/slurm TZ=AAA3BBB JAVA_TOOL_OPTIONS=-Da=b srun /bin/echo @file ~ @file
@@ -357,83 +356,26 @@ class LocalStepIT {
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @CsvSource({"7, 7 8", "'', 0 1", "x, 0 1", "9999999999, 0 1"})
-    void stepsShareTheirNumbersWithSrunsOfEarlierReleases(String counter, String expected) {
-        assertThat(
-                        run("printf '%s' >.surestate-batch/slots; echo $(srun printenv SLURM_STEPID; cat .surestate-batch/slots)"
-                                        .formatted(counter))
-                                .output()
-                                .strip())
-                .isEqualTo(expected);
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStepLocksItsSlotsAndAvoidsThoseOfEarlierReleases(boolean ownJvm) throws IOException {
-        Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n2\n2\n\n");
-
-        assertThat(run((ownJvm ? WITH_JVM : "") + RELEASED_LOCK + """
-                export CUDA_VISIBLE_DEVICES=a,b gpu; export -f locking
-                show='echo $CUDA_VISIBLE_DEVICES $(for byte in 0 1 2 $gpu $((gpu + 1)); do locking $byte echo free || echo locked; done)'
-                srun --gpus=1 bash -c "$show"
-                hold $gpu
-                srun --gpus=1 bash -c "$show"
-                srun --gpus=2 -I true 2>/dev/null || echo busy
-                srun --gpus=2 --overlap echo overlaps
-                srun -c2 --gpus=2 ls go 2>/dev/null & await eval '(($(grep -c wait ../steps/journal) == 5))'
-                srun --gpus=1 printenv SLURM_STEPID; touch go; wait
-                """).output().lines())
-                .containsExactly(
-                        "a free locked free locked free",
-                        "b free locked free locked locked",
-                        "busy",
-                        "overlaps",
-                        "3",
-                        "go");
-    }
-
-    @Tag("slow")
     @Test
-    void aStepAsksAgainIfAnEarlierReleaseLocksItsSlotFirst() throws IOException {
+    void stepsGetDifferentGpusUnlessTheyOverlap() throws IOException {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), "host1\n2\n2\n\n");
 
-        assertThat(run(RELEASED_LOCK + """
+        assertThat(run("""
                 export CUDA_VISIBLE_DEVICES=a,b
-                srun -c2 sh -c 'touch runs; until test -e ends; do sleep 0.02; done' & await test -e runs
-                queue srun --gpus=1 printenv CUDA_VISIBLE_DEVICES 2>/dev/null; late=$!; kill -STOP $late
-                touch ends; await eval '(($(grep -c grant ../steps/journal) == 2))'
-                hold $gpu; kill -CONT $late; wait $late; touch go; wait
-                """).output()).isEqualTo("b\n");
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
-    @CsvSource({"16384, runs", "16385, busy"})
-    void beyondItsLimitOfProbesTheOwnerTakesANodeWithALockForFull(String cpus, String expected) throws IOException {
-        allocate("n1 slots=1\n", "host1", cpus);
-
-        assertThat(run(RELEASED_LOCK + "hold 1; srun -I echo runs 2>/dev/null || echo busy; touch go; wait")
-                        .output()
-                        .strip())
-                .isEqualTo(expected);
+                mkfifo end; srun --gpus=1 sh -c 'touch held; cat end' & await test -e held
+                srun --gpus=1 printenv CUDA_VISIBLE_DEVICES
+                srun --gpus=2 -I true 2>/dev/null || echo busy
+                srun --gpus=2 --overlap printenv CUDA_VISIBLE_DEVICES
+                : >end; wait
+                """).output().lines()).containsExactly("b", "busy", "a,b");
     }
 
     @Tag("slow")
     @Test
-    void anImmediateStepIsNotRefusedWhileAnEarlierReleaseTakesANumber() {
-        assertThat(run(RELEASED_LOCK + "hold 0; srun -I ls go & await grep -qs wait ../steps/journal; touch go; wait")
-                        .output())
-                .isEqualTo("go\n");
-    }
-
-    @Tag("slow")
-    @Test
-    void signalsReachTheTaskAndStrictModeNeedsASecondInterrupt() {
+    void signalsReachTheTaskAndOneInterruptDoesNotEndIt() {
         assertThat(run("""
                 set -m
-                SLURM_SURESTATE_STRICT=1 srun sh -c 'trap "exit 4" USR1; touch runs; while :; do sleep 0.02; done' 2>said &
+                srun sh -c 'trap "exit 4" USR1; touch runs; while :; do sleep 0.02; done' 2>said &
                 set +m; await test -e runs; kill -INT $!; await test -s said; pkill -USR1 -s 0 -f '[s]run sh.*done$'; wait $!; echo $?; head -2 said
                 """).output().lines())
                 .containsExactly(

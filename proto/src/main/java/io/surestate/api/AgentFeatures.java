@@ -33,11 +33,6 @@ public final class AgentFeatures {
         return !node.getStatus().getAgentVersion().matches("0\\.[1-7]\\..*");
     }
 
-    /** Returns whether the agent's {@code surestate-step} decodes the encoded variables of a plan. */
-    public static boolean decodesStepVariables(String agentVersion) {
-        return !agentVersion.matches("0\\.[1-4]\\..*");
-    }
-
     public static boolean areSupportedBy(String agentVersion) {
         return !agentVersion.equals(RELEASED_VERSION);
     }

@@ -29,7 +29,6 @@ public final class StepProtocol {
     public static final String ALLOCATION_FILE = "allocation";
     public static final String VARIABLES_FILE = "variables";
     public static final String HOST_FILE = "hostfile";
-    public static final String SLOTS_FILE = "slots";
     public static final String PRINTED_FILE = "printed";
 
     /** Before it stops a batch task, the agent makes a file in the task's own directory, named by this and an {@code EndCode}. */
@@ -80,7 +79,7 @@ public final class StepProtocol {
     /** The start of a container exits with this while the agent pulls the image. */
     public static final int PULLING = 76;
 
-    /** {@code surestate-container start} prints this if it was asked to save the container. One of 0.4.0 ignores that. */
+    /** {@code surestate-container start} prints this if it was asked to save the container, since an srun of 0.8.0 fails otherwise. */
     public static final String WILL_SAVE = "will save";
 
     /** As in a shell, this is the exit code for a program that does not exist. */
@@ -92,31 +91,17 @@ public final class StepProtocol {
     /** A job's main process sends signal N to the tasks of srun when it gets the real-time signal of this number plus N. */
     public static final int RANK_SIGNAL_BASE = 33;
 
-    /** A step that waits for CPUs or GPUs tries again at this interval, and prints the message after so many tries. */
-    public static final int SLOT_POLL_MILLIS = 250;
+    /** A step that waits for CPUs or GPUs prints the message after this time. */
+    public static final int SLOT_SILENT_MILLIS = 5_000;
 
-    public static final int SLOT_SILENT_POLLS = 20;
     public static final String SLOT_WAIT_MESSAGE =
             "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them";
 
-    /** The agent makes this file in the task's own directory, and {@link #SLOTS_FILE} is a link to it. */
+    /** The agent makes this empty file in the task's own directory, because agents and sruns of 0.8.0 open it. */
     public static final String SHARED_SLOTS_FILE = ".surestate-slots";
 
-    /**
-     * This precedes the task's index in the id of a step that the agent owns. An srun up to 0.6.0 thus neither takes nor deletes the
-     * directory of such a step, and keeps its own.
-     */
+    /** This precedes the task's index in the id of a step. */
     public static final String OWNED_INDEX_PREFIX = "0";
-    /** This variable tells ssctl for how many milliseconds its step has already waited in a queue of the agent's srun. */
-    public static final String WAITED_VARIABLE = "SURESTATE_SRUN_WAITED_MILLIS";
-
-    /** The step relay for jobs of 0.6.0 greets with this. The next three are the types of its frames, and srun sends the last. */
-    public static final String RELAY_READY = "H";
-
-    public static final String RELAY_OUTPUT = "O";
-    public static final String RELAY_ERROR = "E";
-    public static final String RELAY_EXIT = "X";
-    public static final String RELAY_STOP = "S";
 
     /** This is the grace period of a step whose agent states none. */
     public static final long DEFAULT_STOP_GRACE_MILLIS = JobLimits.STOP_GRACE_MILLIS_SBATCH;
@@ -141,12 +126,6 @@ public final class StepProtocol {
     public static final int COMMAND_WORDS_SEARCHED = 8;
 
     public static final int SCRIPT_BYTES_SEARCHED = 256 << 10;
-
-    /** This variable is set in a job that was submitted in strict Slurm mode. */
-    public static final String STRICT_VARIABLE = "SLURM_SURESTATE_STRICT";
-
-    /** This variable has the edition of such a job. Tasks that were started before 0.7.0 lack it. */
-    public static final String EDITION_VARIABLE = "SLURM_SURESTATE_EDITION";
 
     /** This variable is set for the srun that starts the only step of a job that another srun has submitted. */
     public static final String SRUN_JOB_VARIABLE = "SLURM_SURESTATE_SRUN_JOB";

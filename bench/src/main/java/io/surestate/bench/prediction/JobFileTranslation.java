@@ -12,7 +12,6 @@ import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SbatchOptions;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -74,11 +73,6 @@ final class JobFileTranslation implements SbatchJob.ClusterFacts {
     @Override
     public Map<String, NodeSpec> hardware() {
         return Map.of();
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevels.NEWEST;
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
 import io.surestate.api.field.SettingLevel;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Option;
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
         description =
-                "Show or set the starvation limit of the queue, the wait for one domain, the minimum run time, the settings of fair share, strict Slurm mode and limits on external schedulers.",
+                "Show or set the starvation limit of the queue, the wait for one domain, the minimum run time, the settings of fair share and limits on external schedulers.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -78,22 +77,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
     private Optional<Truth> userFairShare = Optional.empty();
 
     @Option(
-            names = "--strict-slurm",
-            arity = "1",
-            converter = Truth.Converter.class,
-            paramLabel = "true|false",
-            description =
-                    "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
-    private Optional<Truth> strictSlurm = Optional.empty();
-
-    @Option(
-            names = "--slurm-edition",
-            paramLabel = "N",
-            description = "Edition of strict Slurm mode; 1 to " + SlurmEditions.NEWEST
-                    + ". A new cluster has the newest, and an upgrade keeps it.")
-    private Optional<Integer> slurmEdition = Optional.empty();
-
-    @Option(
             names = "--limit-external-schedulers",
             arity = "1",
             converter = Truth.Converter.class,
@@ -115,25 +98,21 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
 
-        slurmEdition.ifPresent(edition -> checkEdition(session, edition));
         domainWait.ifPresent(given -> require(session, SettingLevel.DOMAIN_WAIT, "--domain-wait"));
         maxDomainWait.ifPresent(given -> require(session, SettingLevel.MAX_DOMAIN_WAIT, "--max-domain-wait"));
         minRunTime.ifPresent(given -> require(session, SettingLevel.MIN_RUN_TIME, "--min-run-time"));
-        Optional<String> needsLevel = strictSlurm
-                .map(given -> "--strict-slurm")
-                .or(() -> userFairShare.map(given -> "--user-fair-share"))
+        Optional<String> needsLevel = userFairShare
+                .map(given -> "--user-fair-share")
                 .or(() -> limitExternalSchedulers.map(given -> "--limit-external-schedulers"));
         if (needsLevel.isPresent() && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
             throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
                     + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, minRunTime, needsLevel, slurmEdition)
+        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, minRunTime, needsLevel)
                 .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.map(Truth.TRUE::equals).ifPresent(changed::setUserFairShare);
-            strictSlurm.map(Truth.TRUE::equals).ifPresent(changed::setStrictSlurm);
-            slurmEdition.ifPresent(changed::setSlurmEdition);
             domainWait.ifPresent(text -> changed.setDomainWaitMillis(Times.domainWaitMillis("--domain-wait", text)));
             maxDomainWait.ifPresent(
                     text -> changed.setMaxDomainWaitMillis(Times.domainWaitMillis("--max-domain-wait", text)));
@@ -171,10 +150,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                                 ? ""
                                                 : Quantity.formatDuration(settings.getMinRunMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
-                                .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
-                                .pair(
-                                        "Slurm edition:",
-                                        settings.getStrictSlurm() || slurmEdition.isPresent() ? edition(session) : "")
                                 .pair(
                                         "Limits on external schedulers:",
                                         settings.getLimitExternalSchedulers() ? "on" : "")
@@ -182,20 +157,8 @@ public final class QueueSettingsCommand extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    private static void checkEdition(Session session, int edition) {
-        SlurmEditions.problem("--slurm-edition", edition).ifPresent(problem -> {
-            throw CliException.usage(problem);
-        });
-        require(session, SettingLevel.SLURM_EDITION, "--slurm-edition");
-    }
-
     private static void require(Session session, SettingLevel setting, String option) {
         ClusterLevel.of(session.status().getMeta()).require(setting.level(), "for " + option);
-    }
-
-    private static String edition(Session session) {
-        int edition = SlurmEditions.of(session.status().getMeta());
-        return edition + (edition < SlurmEditions.NEWEST ? " (the newest is " + SlurmEditions.NEWEST + ")" : "");
     }
 
     private static long millis(String option, String text) {

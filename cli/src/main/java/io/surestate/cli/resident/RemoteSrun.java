@@ -2,7 +2,6 @@ package io.surestate.cli.resident;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import io.surestate.api.step.SlotRange;
 import io.surestate.command.RawText;
 import io.surestate.command.SrunProcess;
 import java.io.ByteArrayOutputStream;
@@ -46,11 +45,6 @@ final class RemoteSrun implements SrunProcess.ThinClient {
     @Override
     public String askOwner(String request) throws IOException {
         return ask("owner", request);
-    }
-
-    @Override
-    public boolean lockSlots(List<SlotRange> ranges) throws IOException {
-        return !ask("lock", ranges.stream().map(SlotRange::text).toList()).isEmpty();
     }
 
     @Override

@@ -60,8 +60,6 @@ record Trial(CliContext context, Connection connection, TrialServer server) {
         ChildProcess first = server.start();
         step("start", () -> awaitReady(first));
         step("read", () -> withSession(Trial::readEverything));
-        EditionWarning.ofBackup(backup, withSession(session -> session.status().getMeta()))
-                .ifPresent(warning -> context.err().println("Warning: " + warning));
         step("feature level", () -> withSession(Trial::raise));
         step("restart", () -> {
             StateDigest before = withSession(session -> digest(session, 0));

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueSettingsCommandTest {
     @ParameterizedTest
-    @ValueSource(strings = {"--user-fair-share", "--strict-slurm", "--limit-external-schedulers"})
+    @ValueSource(strings = {"--user-fair-share", "--limit-external-schedulers"})
     void anEmptyValueIsNotFalse(String option) {
         CommandRun run = CommandRun.of(Map.of(), "", "cluster", "queue", option, "");
 

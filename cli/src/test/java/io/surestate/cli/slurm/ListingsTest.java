@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
-import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.ListJobEventsRequest;
@@ -73,19 +72,6 @@ class ListingsTest {
         cluster.close();
     }
 
-    private void beStrict() {
-        beStrict(11);
-    }
-
-    private void beStrict(int featureLevel) {
-        GetStatusResponse.Builder status = GetStatusResponse.newBuilder();
-        status.getMetaBuilder()
-                .setFeatureLevel(featureLevel)
-                .getQueueSettingsBuilder()
-                .setStrictSlurm(true);
-        cluster.alsoInStatus = status.build();
-    }
-
     private CommandRun run(String line) {
         cluster.jobs.clear();
         cluster.jobs.add(job.build());
@@ -112,12 +98,12 @@ class ListingsTest {
     sinfo -h -d -o %n                                         ; node-b
     sinfo -h -r -o %n                                         ; node-a
     sinfo -h -d                                               ; a-long-pool-name up infinite 1 down node-b
-    squeue -h -O UserID,ReqNodes,cpus-per-task,tres-per-job:30 ; 1001 n[1-2] 3 gres:gpu:a100:2
+    squeue -h -O UserID,ReqNodes,cpus-per-task,tres-per-job:30 ; 1001 n[1-2] 3 gres/gpu:a100:2
     squeue -h -O Requeue,StdIn,PendingTime,HetJobID           ; 0 /dev/null 5 N/A
     squeue -h -o %i -w 192.0.2.1                              ; 31
     squeue -h -o %i -L matlab                                 ; ''
-    sacct -nP -j31 -o job,nodel,Planned,ResvCPURAW,MaxPages   ; 31|node-a|00:00:05|5|
-    sacct -nP -j31 -o JobID -i 1-2 -I 1 -g 5,77 -C roce -k -1 ; 31
+    sacct -nP -j31 -o job,nodel,Planned,ResvCPURAW,MaxPages   ; 31|node-a|00:00:05|5| 31.batch|node-a|||
+    sacct -nXP -j31 -o JobID -i 1-2 -I 1 -g 5,77 -C roce -k -1 ; 31
     sacct -nP -j31 -o JobID -i 2-3                            ; ''
     sacct -nP -j31 -o JobID -I 2                              ; ''
     sacct -nP -j31 -o JobID -g 5                              ; ''
@@ -129,7 +115,7 @@ class ListingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sinfo -r -o %all", "squeue -O all", "sacct -P -j 31 -o ALL"})
+    @ValueSource(strings = {"sinfo -r -o %all", "squeue -O all", "sacct -PX -j 31 -o ALL"})
     void printsAllFields(String line) {
         List<Integer> counts = run(line)
                 .out()
@@ -153,7 +139,7 @@ class ListingsTest {
     }
 
     @Test
-    void onlyStrictModeHasSlurmsFormsOfAJobThatNeverStarted() {
+    void sacctHasSlurmsFormsOfAJobThatNeverStarted() {
         job.clearTasks()
                 .getJobBuilder()
                 .setPrincipal("bob")
@@ -164,15 +150,6 @@ class ListingsTest {
                 .setFinishedMillis(Samples.BIRTH + 9_000);
         String line = "sacct -nPX -j 31 -o State,Start,NodeList,AllocCPUS,AllocTRES,ReqTRES,TotalCPU";
         assertThat(printed(line))
-                .isEqualTo("CANCELLED|Unknown||1|cpu=1,mem=256M,node=1|cpu=1,mem=256M,node=1|00:00:00");
-        assertThat(printed("sacct -PX -j 31 -o ALL")).doesNotContain("AssocID");
-
-        beStrict(10);
-        assertThat(printed(line)).isEqualTo("CANCELLED|Unknown||1|cpu=1,mem=256M,node=1|cpu=1,mem=256M,node=1|");
-        assertThat(printed("sacct -PX -j 31 -o ALL")).doesNotContain("AssocID");
-
-        beStrict();
-        assertThat(printed(line))
                 .isEqualTo("CANCELLED by 1001|None|None assigned|0||billing=1,cpu=1,mem=256M,node=1|00:00:00");
         assertThat(printed("sacct -PX -j 31 -o ALL")).contains("AssocID");
         assertThat(printed("sacct -j 31 --json")).doesNotContain("CANCELLED by");
@@ -181,44 +158,27 @@ class ListingsTest {
     }
 
     @Test
-    void strictModeHasSlurmsLongFormats() {
-        assertThat(printed("sinfo -l")).startsWith("PARTITION AVAIL TIMELIMIT NODES STATE");
-        assertThat(printed("sacct -lP -j 31")).startsWith("JobID|JobName|");
-        beStrict();
+    void theLongFormatsAreSlurms() {
         assertThat(printed("sinfo -l")).contains(" 19", "TIMELIMIT JOB_SIZE ROOT OVERSUBS GROUPS NODES");
         assertThat(printed("sacct -lP -j 31")).startsWith("JobID|JobIDRaw|");
     }
 
     @Test
-    void anUnknownNodeIsAnErrorOnlyInStrictMode() {
-        assertThat(run("squeue -h -o %i -w nowhere,gone," + job.getTasks(0).getNode()))
-                .matches(run -> run.code() == 0 && run.out().equals("31\n"))
-                .matches(run -> run.err().startsWith("squeue: warning: Invalid node name nowhere and"));
-        assertThat(run("scancel -Q -w nowhere"))
-                .matches(run -> run.code() == 0 && run.err().isEmpty());
-        beStrict();
+    void anUnknownNodeIsAnError() {
         assertThat(List.of(run("squeue -w nowhere"), run("scancel -w nowhere")))
                 .allMatch(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
     }
 
     @Test
     void theJsonOfSacctNamesTheReleaseWhoseStateItHas() throws IOException {
-        JsonNode usual = new ObjectMapper().readTree(printed("sacct -j 31 --json"));
-        beStrict();
-        JsonNode strict = new ObjectMapper().readTree(printed("sacct -j 31 --json"));
+        JsonNode json = new ObjectMapper().readTree(printed("sacct -j 31 --json"));
 
-        assertThat(usual.at("/meta/slurm/version/major") + " " + usual.at("/jobs/0/state/current"))
-                .isEqualTo("\"23\" \"RUNNING\"");
-        assertThat(strict.at("/meta/slurm/version/major") + " " + strict.at("/jobs/0/state/current"))
+        assertThat(json.at("/meta/slurm/version/major") + " " + json.at("/jobs/0/state/current"))
                 .isEqualTo("\"24\" [\"RUNNING\"]");
     }
 
     @Test
-    void rootSeesTheJobsOfAllUsersInStrictMode() {
-        user = "root";
-        assertThat(printed("sacct -nP -o JobID")).isEmpty();
-        beStrict();
-        user = "bob";
+    void rootSeesTheJobsOfAllUsers() {
         assertThat(printed("sacct -nP -o JobID")).isEmpty();
         user = "root";
         assertThat(printed("sacct -XnP -o JobID")).isEqualTo("31");
@@ -233,14 +193,13 @@ class ListingsTest {
     }
 
     @Test
-    void inStrictModeAJobIsPendingFromWhenItIsEligible() {
+    void aJobIsPendingFromWhenItIsEligible() {
         job.getJobBuilder().getStatusBuilder().setEvents(4);
         ListJobEventsResponse.Builder events = ListJobEventsResponse.newBuilder();
         events.addEventsBuilder().setKind(JobEventKind.JOB_EVENT_KIND_RELEASED).setTimeMillis(Samples.BIRTH + 3_000);
         cluster.replies.put(ListJobEventsRequest.class, events.build());
 
-        assertThat(printed("sacct -nP -a -s PD -S @1 -E @2 -o Planned")).isEqualTo("00:00:02");
-        beStrict();
+        assertThat(printed("sacct -nPX -a -s PD -S @1 -E @4 -o Planned")).isEqualTo("00:00:02");
         assertThat(printed("sacct -nP -a -s PD -S @1 -E @2 -o JobID")).isEmpty();
         assertThat(printed("sacct -nPX -a -s PD -S @1 -E @4 -o JobID")).isEqualTo("31");
 
@@ -251,8 +210,7 @@ class ListingsTest {
     }
 
     @Test
-    void inStrictModeAJobThatWasCancelledWhileHeldIsFoundByItsState() {
-        beStrict();
+    void aJobThatWasCancelledWhileHeldIsFoundByItsState() {
         job.getJobBuilder().getSpecBuilder().setHeld(true);
         job.getJobBuilder()
                 .getStatusBuilder()
@@ -276,7 +234,7 @@ class ListingsTest {
                 .setCode(EndCode.END_CODE_NONZERO_EXIT)
                 .setExitCode(1);
 
-        assertThat(printed("sacct -nP -j 31 -o State,ElapsedRaw")).isEqualTo("FAILED|2");
+        assertThat(printed("sacct -nPX -j 31 -o State,ElapsedRaw")).isEqualTo("FAILED|2");
     }
 
     @Test
@@ -286,16 +244,16 @@ class ListingsTest {
                 .setPhase(JobPhase.JOB_PHASE_SUCCEEDED)
                 .setFinishedMillis(Samples.BIRTH + 65_000);
 
-        assertThat(printed("sacct -nP -j 31 -o ElapsedRaw -S @10 -E @30 -T")).isEqualTo("20");
-        assertThat(printed("sacct -nP -j 31 -o ElapsedRaw -S @1 -E @90 -T")).isEqualTo("60");
-        assertThat(printed("sacct -nP -j 31 -o ElapsedRaw -S @1 -E @2 -T")).isEqualTo("0");
+        assertThat(printed("sacct -nPX -j 31 -o ElapsedRaw -S @10 -E @30 -T")).isEqualTo("20");
+        assertThat(printed("sacct -nPX -j 31 -o ElapsedRaw -S @1 -E @90 -T")).isEqualTo("60");
+        assertThat(printed("sacct -nPX -j 31 -o ElapsedRaw -S @1 -E @2 -T")).isEqualTo("0");
     }
 
     @Test
     void aDeadlineLimitsAJobWithoutATimeLimit() {
         job.getJobBuilder().getSpecBuilder().setDeadlineMillis(Samples.BIRTH + 600_000);
 
-        assertThat(printed("sacct -nP -j 31 -o Timelimit,TimelimitRaw")).isEqualTo("00:09:55|10");
+        assertThat(printed("sacct -nPX -j 31 -o Timelimit,TimelimitRaw")).isEqualTo("00:09:55|10");
     }
 
     @ParameterizedTest

@@ -106,22 +106,22 @@ class ReasonCodesTest {
         assertThat(run("squeue -h -j 31 -o %r")).isEqualTo(expected);
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-    quota: 1000m cpu more for tenant t, which uses 4 of 4 | AssocGrpCpuLimit
-    0 of 1 tasks fit; reserved for job a, which comes before it: 1 node | Priority
-    0 of 1 tasks fit | Resources
-    it cannot use reservation harmless (1 node); on the other nodes, 0 of 1 tasks fit | Resources
-    """)
-    void squeueReadsTheReasonsOfAnOlderServer(String reason, String expected) {
-        GetJobResponse pending =
-                job(JobPhase.JOB_PHASE_PENDING).setPendingReason(reason).build();
-        cluster.jobs.add(pending);
+    @Test
+    void sacctAsksWhyJobsWaitOnlyForAFormatThatShowsIt() {
         cluster.replies.put(
                 ListJobsRequest.class,
-                ListJobsResponse.newBuilder().addJobs(pending.getJob()).build());
+                ListJobsResponse.newBuilder()
+                        .addJobs(job(JobPhase.JOB_PHASE_PENDING).getJob())
+                        .addWaitReasons(WaitReasons.of(WaitCode.WAIT_CODE_PRIORITY))
+                        .build());
 
-        assertThat(run("squeue -h -o %r")).isEqualTo(expected);
+        run("sacct -anP -o State");
+        assertThat(run("sacct -anP -o Reason")).isEqualTo("Priority");
+
+        assertThat(cluster.requests)
+                .filteredOn(ListJobsRequest.class::isInstance)
+                .extracting(request -> ((ListJobsRequest) request).getIncludeWaitReasons())
+                .containsExactly(false, true);
     }
 
     /** No line of sacct has the code STOPPED of a task, or ELEMENTS_FAILED of an array. */

@@ -77,7 +77,7 @@ class SacctTest {
                 .readTree(sacct("-j 31 --json -S1970-01-01-00:00:01"))
                 .at("/jobs/0");
         assertThat(record.at("/job_id").asLong()).isEqualTo(31);
-        assertThat(record.at("/state/current").textValue()).isEqualTo("FAILED");
+        assertThat(record.at("/state/current")).hasToString("[\"FAILED\"]");
         assertThat(record.at("/time/start").asLong()).isEqualTo(at(5) / 1_000);
         assertThat(record.at("/time/elapsed").asLong()).isEqualTo(60);
         assertThat(record.at("/time/limit/infinite").asBoolean()).isTrue();
@@ -265,7 +265,7 @@ class SacctTest {
         }
 
         assertThat(sacct("-j 31 -o AllocTRES,ReqTRES,AllocCPUS"))
-                .isEqualTo("cpu=4,mem=2G,node=1,gres/gpu=1|cpu=1,mem=256M,node=1|4");
+                .isEqualTo("billing=4,cpu=4,gres/gpu=1,mem=2G,node=1|billing=1,cpu=1,mem=256M,node=1|4");
         assertThat(sacct("-j 31 --noconvert -o AllocTRES")).contains("mem=2048M");
     }
 

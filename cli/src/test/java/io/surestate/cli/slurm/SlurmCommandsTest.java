@@ -79,7 +79,7 @@ class SlurmCommandsTest {
                 JobPhase.JOB_PHASE_FAILED,
                 "task worker/0 failed: killed by signal 9 (SIGKILL): out of memory (limit: 1Gi)"));
 
-        assertThat(run("sacct -j 31.batch --format=jobid,state,Elapsed,JobName%-9")
+        assertThat(run("sacct -j 31 --format=jobid,state,Elapsed,JobName%-9")
                         .out()
                         .lines())
                 .containsExactly(

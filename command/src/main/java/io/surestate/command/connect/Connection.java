@@ -7,7 +7,6 @@ import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
-import io.surestate.command.ExitCode;
 import io.surestate.command.input.Durations;
 import io.surestate.command.oidc.LoginStore;
 import io.surestate.manifest.Quantity;
@@ -26,13 +25,11 @@ import picocli.CommandLine.ScopeType;
 /** Holds the global options (servers, credentials, tenant, timeout) and opens sessions with them. Not thread-safe. */
 public final class Connection {
     private static final String TIMEOUT_DEFAULT = "15s";
-    private static final String OPTIONAL_TIMEOUT = "3s";
 
     private final CliContext context;
     private final UserFiles files;
     private Optional<String> loginFailure = Optional.empty();
     private boolean silent;
-    private boolean optional;
 
     @Option(
             names = "--server",
@@ -141,13 +138,6 @@ public final class Connection {
         return openWith(options());
     }
 
-    /** Opens a session for a question that the command can do without. It waits briefly and silently, and for no default server. */
-    public Session openIfConfigured() {
-        waitSilently();
-        optional = true;
-        return open();
-    }
-
     Session open(Credentials credentials) {
         return open(servers(), timeout(), credentials);
     }
@@ -240,9 +230,6 @@ public final class Connection {
 
     private void checkDefault(Endpoint local) {
         DefaultServer.check(local, context.caller(), advice -> {
-            if (optional) {
-                throw new CliException(ExitCode.UNAVAILABLE, "UNAVAILABLE: " + advice);
-            }
             announceWait(TIMEOUT_DEFAULT + ", because " + advice);
         });
     }
@@ -321,7 +308,7 @@ public final class Connection {
     }
 
     private Duration timeout() {
-        return Durations.of("--timeout", timeout.orElse(optional ? OPTIONAL_TIMEOUT : TIMEOUT_DEFAULT));
+        return Durations.of("--timeout", timeout.orElse(TIMEOUT_DEFAULT));
     }
 
     /** Returns the tenant, or an empty string if none was given. */

@@ -5,7 +5,6 @@ import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -19,7 +18,6 @@ import io.surestate.api.v1.ListJobEventsRequest;
 import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
-import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.client.SurestateException;
@@ -219,23 +217,6 @@ public final class JobLookup {
     /** Returns the numbers of the jobs that were purged before their tasks or events were read. */
     public List<String> vanished() {
         return List.copyOf(vanished);
-    }
-
-    /** Returns the constraint that keeps a pending job from starting. It is empty if the leader cannot say now. */
-    public String bindingConstraint(Job job) {
-        try {
-            return session.call(
-                            SchedulingGrpc.getExplainJobMethod(),
-                            ExplainJobRequest.newBuilder()
-                                    .setAllowPartial(true)
-                                    .setTenant(job.getTenant())
-                                    .setJob(job.getUid())
-                                    .build())
-                    .getExplanation()
-                    .getBindingConstraint();
-        } catch (SurestateException unknown) {
-            return "";
-        }
     }
 
     /** Returns none if the job has been purged since it was read. */

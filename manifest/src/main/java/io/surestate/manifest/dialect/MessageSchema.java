@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * Maps a message type to its manifest keys, in output order. Immutable.
  *
  * @param entries by lowerCamelCase key
+ * @param retired are only read
  */
-public record MessageSchema(Map<String, Entry> entries) {
+public record MessageSchema(Map<String, Entry> entries, List<Entry> retired) {
     private static final Map<Descriptor, MessageSchema> BY_TYPE = new ConcurrentHashMap<>();
 
     /**
@@ -56,7 +57,11 @@ public record MessageSchema(Map<String, Entry> entries) {
     private static MessageSchema create(Descriptor type) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         collect(type, List.of(), entries);
-        return new MessageSchema(entries);
+        List<Entry> retired = entries.values().stream()
+                .filter(entry -> entry.options().getRetired())
+                .toList();
+        entries.values().removeAll(retired);
+        return new MessageSchema(entries, retired);
     }
 
     private static void collect(Descriptor type, List<FieldDescriptor> parents, Map<String, Entry> entries) {
@@ -83,13 +88,13 @@ public record MessageSchema(Map<String, Entry> entries) {
         if (exact != null) {
             return Optional.of(exact);
         }
-        return entries.values().stream()
+        return Stream.concat(entries.values().stream(), retired.stream())
                 .filter(entry -> entry.names().stream()
                         .anyMatch(name -> name.equals(key) || snake(name).equals(key)))
                 .findFirst();
     }
 
-    /** Lists every key that {@link #find} knows. */
+    /** Lists every key that {@link #find} knows, except the retired ones. */
     List<String> spellings() {
         return entries.values().stream()
                 .flatMap(entry -> entry.names().stream())

@@ -3,7 +3,6 @@ package io.surestate.agent.batch;
 import io.surestate.agent.environment.FilePattern;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.StepProtocol;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.GangNode;
 import java.nio.file.Path;
@@ -48,15 +47,10 @@ final class BatchPlan {
                 words.stream().dropWhile(word -> !word.equals("--")).skip(1).toList();
     }
 
-    /** Returns what the node adds to the plan of each step, so that an srun of any release gets it. */
+    /** Returns what the node adds to the plan of each step. */
     List<String> forSteps() {
         List<String> fields = new ArrayList<>(ContainerStepFields.of(environment));
-        if (SlurmEditions.unbuffersThroughTerminal(edition())) {
-            fields.add("unbuffer-on-terminal 1");
-        }
-        if (SlurmEditions.namesSignals(edition())) {
-            fields.addAll(EndMessages.SIGNAL_NAMES);
-        }
+        fields.addAll(EndMessages.SIGNAL_NAMES);
         return fields;
     }
 
@@ -110,12 +104,10 @@ final class BatchPlan {
             fields.add("decode 1");
         }
         BatchSupervisor.input(task.getGroup()).ifPresent(pattern -> fields.add("input " + expand(pattern)));
-        if (SlurmEditions.unsetsFirstRestartCount(edition()) && "0".equals(environment.get("SLURM_RESTART_COUNT"))) {
+        if ("0".equals(environment.get("SLURM_RESTART_COUNT"))) {
             fields.add("unset SLURM_RESTART_COUNT");
         }
-        if (SlurmEditions.reportsStop(edition())) {
-            fields.addAll(EndMessages.stopLines(environment));
-        }
+        fields.addAll(EndMessages.stopLines(environment));
         return fields;
     }
 
@@ -139,14 +131,5 @@ final class BatchPlan {
                         known.contains(symbol.group(2))
                                 ? new FilePattern(symbol.group()).expand(task, environment.getOrDefault("USER", ""))
                                 : symbol.group()));
-    }
-
-    /** Returns 0 outside strict mode. Servers before 0.7.0 name no edition, and their jobs run as on an agent of 0.6.0. */
-    private int edition() {
-        if (!environment.containsKey(StepProtocol.STRICT_VARIABLE)) {
-            return 0;
-        }
-        String named = environment.getOrDefault(StepProtocol.EDITION_VARIABLE, "");
-        return named.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(named) : SlurmEditions.SECOND;
     }
 }

@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 
 /** Names the directory of a version of the step runtime. Pure. */
 public final class RuntimePath {
-    /** An agent up to 0.6.0, after a downgrade, deletes what begins with {@code step-}. */
     public static final String PREFIX = "runtime-";
 
     private RuntimePath() {}

@@ -1,9 +1,7 @@
 package io.surestate.agent.environment;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.api.Supernodes;
 import io.surestate.api.node.DomainNames;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Domain;
 import java.util.LinkedHashMap;
@@ -25,16 +23,14 @@ public final class DomainVariables {
             env.put("SURESTATE_DOMAIN", domains.get(domains.size() - 1).getName());
             env.put("SURESTATE_DOMAIN_PATH", DomainNames.text(domains));
         }
-        if (SlurmEditions.namesBlockInAddress(edition(task))) {
-            block(domains).ifPresent(block -> {
-                // Dots separate the parts of the address, and the name of an NVLink domain has one.
-                env.put(
-                        "SLURM_TOPOLOGY_ADDR",
-                        block.getName().replace('.', '-') + "."
-                                + task.getAllocation().getNode());
-                env.put("SLURM_TOPOLOGY_ADDR_PATTERN", "block.node");
-            });
-        }
+        block(domains).ifPresent(block -> {
+            // Dots separate the parts of the address, and the name of an NVLink domain has one.
+            env.put(
+                    "SLURM_TOPOLOGY_ADDR",
+                    block.getName().replace('.', '-') + "."
+                            + task.getAllocation().getNode());
+            env.put("SLURM_TOPOLOGY_ADDR_PATTERN", "block.node");
+        });
         return env;
     }
 
@@ -43,15 +39,5 @@ public final class DomainVariables {
                 .flatMap(level ->
                         domains.stream().filter(domain -> domain.getLevel().equals(level)))
                 .findFirst();
-    }
-
-    /** Returns the edition that a strict job has recorded, and 0 for any other job. */
-    private static int edition(DesiredTask task) {
-        return task.getGroup().getEnvList().stream()
-                .filter(variable -> variable.getName().equals(StepProtocol.EDITION_VARIABLE)
-                        && variable.getValue().matches("[0-9]{1,9}"))
-                .mapToInt(variable -> Integer.parseInt(variable.getValue()))
-                .findFirst()
-                .orElse(0);
     }
 }

@@ -37,7 +37,7 @@ public final class ContainerStepSupport {
                 : Optional.of("accounts cannot mount an overlay in a user namespace");
     }
 
-    /** Returns a command that runs in AppArmor's profile if that is loaded, since one from 0.6.0 or before names another path. */
+    /** Returns a command that runs in AppArmor's profile if that is loaded, since the loaded one may name another path. */
     static List<String> inProfile(List<String> command) {
         boolean loaded = Tools.path("aa-exec").isPresent()
                 && new Program("aa-exec", Program.Bounds.ofSystem(PROBE_LIMIT))

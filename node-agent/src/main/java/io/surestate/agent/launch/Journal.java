@@ -62,7 +62,7 @@ public final class Journal {
         }
     }
 
-    /** Returns the name of a task's step runtime; empty = an agent up to 0.6.0 has started it, or its journal is unreadable. */
+    /** Returns the name of a task's step runtime, or empty if its journal names none or is unreadable. */
     public static Optional<String> runtime(TaskDirectory directory) {
         try {
             return Arrays.stream(Files.readString(directory.journal(), StandardCharsets.ISO_8859_1)

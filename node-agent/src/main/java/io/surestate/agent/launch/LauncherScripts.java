@@ -13,7 +13,7 @@ import java.util.List;
 public final class LauncherScripts {
     /**
      * Each module follows those that it loads. The order matters, because a launcher of the previous agent may load {@code Sandbox.pm} or
-     * run {@code launcher.pl sandbox} at any time. The parts of an agent up to 0.6.0 have other names, and stay for its tasks.
+     * run {@code launcher.pl sandbox} at any time.
      */
     private static final List<String> PARTS = List.of(
             "Syscalls",

@@ -143,9 +143,7 @@ public final class TaskStart {
         if (task.getGang().getMasterPort() == 0
                 && task.getGang().getTasks() > 1
                 && task.getRank().getGlobal() == 0) {
-            LOG.warn(
-                    "MASTER_PORT of job {} is not reserved: masterPorts is exhausted, or the feature level is below 4",
-                    task.getJobName());
+            LOG.warn("MASTER_PORT of job {} is not reserved: masterPorts is exhausted", task.getJobName());
         }
         Optional<ControlGroup> control = settings.isolation().group(directory.id());
         String deviceFilter = "";

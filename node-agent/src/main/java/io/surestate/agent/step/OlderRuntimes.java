@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Deletes each version of the step runtime that another agent has installed, once no task uses it. Thread-safe; blocks. */
 public final class OlderRuntimes {
-    /** This stands for the files that an agent up to 0.6.0 has put directly into the directory of scripts. */
+    /** This stands for the runtime of a task whose journal names none, which lies directly in the directory of scripts. */
     public static final String UNVERSIONED = "";
 
     private static final Logger LOG = LoggerFactory.getLogger(OlderRuntimes.class);
@@ -51,8 +51,7 @@ public final class OlderRuntimes {
     private boolean isUnused(String name) {
         if (StepModules.PROGRAMS.contains(name)
                 || name.matches("slurm|step(-.*)?|surestate-park|(?!launcher\\.).*\\.pl")) {
-            // Any task may have lived through a downgrade, after which its sruns are those of that agent.
-            return used.isEmpty();
+            return !used.containsValue(UNVERSIONED);
         }
         return name.startsWith(RuntimePath.PREFIX) && !used.containsValue(name);
     }

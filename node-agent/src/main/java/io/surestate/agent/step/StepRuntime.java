@@ -1,16 +1,12 @@
 package io.surestate.agent.step;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.agent.batch.RuntimePath;
 import io.surestate.agent.host.Scripts;
-import io.surestate.api.StepProtocol;
-import io.surestate.api.step.StepVariable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +47,6 @@ public final class StepRuntime {
     static Path install(Path scripts, StepModules modules) throws IOException {
         Path directory = scripts.toAbsolutePath().resolve(RuntimePath.PREFIX + modules.version());
         write(directory, modules);
-        patchUnversioned(scripts.resolve(StepProtocol.STEP_PROGRAM));
 
         // Containers of steps mount something on these, each in a mount namespace of its own.
         for (String mountPoint : List.of("mounts", "mounts/agent", "mounts/container")) {
@@ -65,17 +60,6 @@ public final class StepRuntime {
             }
         }
         return directory;
-    }
-
-    /** Jobs that have started under an agent up to 0.4.0 may call its program at any time, so the file is replaced atomically. */
-    private static void patchUnversioned(Path program) throws IOException {
-        String source = Files.exists(program) ? Files.readString(program, ISO_8859_1) : "";
-        String patched = StepVariable.patch(source);
-        if (!patched.equals(source)) {
-            Path fresh = Files.writeString(Path.of(program + ".tmp"), patched, ISO_8859_1);
-            Scripts.makeExecutable(fresh);
-            Files.move(fresh, program, StandardCopyOption.ATOMIC_MOVE);
-        }
     }
 
     /** Nothing is synced: no job survives a power cut, and the agent's next start mends what differs. */

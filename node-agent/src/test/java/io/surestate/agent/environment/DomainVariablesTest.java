@@ -2,7 +2,6 @@ package io.surestate.agent.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Domain;
 import java.util.List;
@@ -15,19 +14,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DomainVariablesTest {
     @ParameterizedTest
     @CsvSource({
-        "hall=h/nvlink=ab.7, 3, ab.7, ab-7.n1",
-        "block=b2/nvlink=ab.7, 3, ab.7, b2.n1",
-        "hall=h/nvlink=ab.7, 2, ab.7,",
-        "supernode=s, x, s,",
-        "rack=r, 3, r,"
+        "hall=h/nvlink=ab.7, ab.7, ab-7.n1",
+        "block=b2/nvlink=ab.7, ab.7, b2.n1",
+        "supernode=s, s, s.n1",
+        "rack=r, r,"
     })
-    void namesTheDomainsAndFromTheThirdEditionTheBlock(String path, String edition, String innermost, String address) {
+    void namesTheDomainsAndTheBlock(String path, String innermost, String address) {
         DesiredTask.Builder task = DesiredTask.newBuilder();
         task.getAllocationBuilder().setNode("n1");
-        task.getGroupBuilder()
-                .addEnvBuilder()
-                .setName(StepProtocol.EDITION_VARIABLE)
-                .setValue(edition);
         List<Domain> domains = Stream.of(path.split("/", -1))
                 .map(step -> step.split("=", -1))
                 .map(step ->

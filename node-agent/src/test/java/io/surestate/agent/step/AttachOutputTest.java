@@ -18,7 +18,8 @@ class AttachOutputTest extends StepFixture {
     private record Chunk(long number, boolean continues, String output, String errors) {}
 
     private Process attachFrom(long chunk, String plan) throws IOException {
-        Process attach = attach("output-chunks " + chunk + " 4096\0" + plan, "");
+        String fields = "output-chunks " + chunk + " 4096\0" + plan;
+        Process attach = step(fields, "attach", "s", Integer.toString(fields.length()), "0");
         assertThat(text(attach, MARKER.length())).isEqualTo(MARKER);
         return attach;
     }

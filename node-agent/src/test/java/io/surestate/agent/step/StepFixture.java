@@ -87,8 +87,41 @@ abstract class StepFixture {
         return String.join("\0", all) + "\0";
     }
 
+    /** Calls attach as srun does, and prints the text of its chunks. */
     Process attach(String plan, String input) throws IOException {
-        return step(plan + input, "attach", "s", Integer.toString(plan.length()), Integer.toString(input.length()));
+        return attach(Map.of(), plan, input);
+    }
+
+    Process attach(Map<String, String> variables, String plan, String input) throws IOException {
+        String srun = """
+                use IPC::Open2;
+                my $attach = open2(my $from, my $to, @ARGV);
+                read STDIN, my $request, $ARGV[-2] + $ARGV[-1];
+                syswrite $to, $request;
+                read $from, my $marker, length "\\0surestate-output-chunks\\0";
+                $| = 1;
+                while (read $from, my $header, 17) {
+                    my ($output, $errors) = unpack 'x9 N N', $header;
+                    read $from, my $text, $output + $errors;
+                    syswrite $to, 0;
+                    print $text;
+                }
+                waitpid $attach, 0;
+                exit $? >> 8;
+                """;
+        String fields = "output-chunks 0 65536\0" + plan;
+        return start(
+                variables,
+                fields + input,
+                "perl",
+                "-C0",
+                "-e",
+                srun,
+                runtime + "/surestate-step",
+                "attach",
+                "s",
+                Integer.toString(fields.length()),
+                Integer.toString(input.getBytes(UTF_8).length));
     }
 
     void writePlan(String plan) throws IOException {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls the programs as the srun of 0.4.0 does. The names and exit codes are spelt out, because they must not change. */
+/** Calls the programs as srun does. The names and exit codes are spelt out, because they must not change. */
 @Tag("slow")
 class StepModesTest extends StepFixture {
     private static final String RANK_1_HANGS = "[ $RANK = 0 ] || exec tail -f /dev/null; ";
@@ -30,17 +30,7 @@ class StepModesTest extends StepFixture {
 
     @Test
     void theJobsPerlUnicodeChangesNoBytes() throws IOException, InterruptedException {
-        String plan = plan("cat", 1);
-        String input = "grün\n";
-
-        Process attach = start(
-                Map.of("PERL_UNICODE", "SDA"),
-                plan + input + "more",
-                runtime + "/surestate-step",
-                "attach",
-                "s",
-                Integer.toString(plan.length()),
-                Integer.toString(input.getBytes(UTF_8).length));
+        Process attach = attach(Map.of("PERL_UNICODE", "SDA"), plan("cat", 1), "grün\n");
 
         assertThat(result(attach)).isEqualTo(new Result(0, "0: grün"));
     }

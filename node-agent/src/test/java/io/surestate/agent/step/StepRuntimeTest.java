@@ -105,19 +105,6 @@ class StepRuntimeTest {
     }
 
     @Test
-    void theSrunOfAReleaseStaysForTasksThatMayHaveLivedThroughADowngrade() throws IOException {
-        Path srun = Files.writeString(scripts.resolve("surestate-slurm"), "old");
-        Path current = StepRuntime.install(scripts);
-        OlderRuntimes older = new OlderRuntimes(current, Map.of("a", String.valueOf(current.getFileName())));
-
-        older.sweep();
-        assertThat(srun).exists();
-
-        older.release("a");
-        assertThat(srun).doesNotExist();
-    }
-
-    @Test
     void aJobDoesNotInheritTheVersionOfTheJobThatSubmittedIt() {
         String other = "/e/lib/runtime-" + new UUID(1, 2);
 

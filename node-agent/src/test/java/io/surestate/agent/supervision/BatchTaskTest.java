@@ -27,8 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Submit directories, output files, variables and the time limit signal, with real processes. */
 @Tag("slow")
@@ -271,28 +269,22 @@ class BatchTaskTest {
         assertThat(real.output("a-1", "stdout")).isEqualTo("é -Mabsent :utf8 SDA\n");
     }
 
-    /** The plan is one that an srun of 0.6.0 would write. */
-    @ParameterizedTest
-    @CsvSource({
-        "OTHER, 2, 0, Killed by signal 9",
-        "SLURM_SURESTATE_STRICT, 1, unset terminal, Killed by signal 9",
-        "SLURM_SURESTATE_STRICT, '', unset terminal, Killed"
-    })
-    void theAgentAppliesTheEditionOfStrictMode(String flag, String edition, String printed, String signal) {
-        run(batch(Map.of(flag, "1", "SLURM_SURESTATE_EDITION", edition), "--", """
+    @Test
+    void aFirstRunHasNoRestartCountAndAnUnbufferedTaskHasATerminal() {
+        run(batch(Map.of(), "--", """
     #!/bin/sh
     echo ${SLURM_RESTART_COUNT-unset}
     printf '%s\\0' 'unbuffered 1' 'word sh' 'word -c' 'word test -t 1 && echo terminal; kill -9 $$' 'rank 0' >plan
     surestate-step prepare s $(wc -c <plan) <plan && surestate-step run s
     """));
 
-        assertThat(real.output("a-1", "stdout")).isEqualToNormalizingWhitespace(printed);
-        assertThat(real.output("a-1", "stderr")).endsWith("task 0: " + signal + "\n");
+        assertThat(real.output("a-1", "stdout")).isEqualToNormalizingWhitespace("unset terminal");
+        assertThat(real.output("a-1", "stderr")).endsWith("task 0: Killed\n");
     }
 
     @Test
-    void aStrictJobIsToldWhyItIsStopped() {
-        DesiredTask.Builder task = batch(Map.of("SLURM_SURESTATE_STRICT", "1"), "--", "#!/bin/sh\n" + TRAPS);
+    void aJobIsToldWhyItIsStopped() {
+        DesiredTask.Builder task = batch(Map.of(), "--", "#!/bin/sh\n" + TRAPS);
         real.driver().start(task.build());
         real.await(driver -> real.output("a-1", "stdout").contains("ready"));
 

@@ -35,9 +35,6 @@ public final class OwnerProtocol {
 
     public static final String ENDED = "ended";
 
-    /** This request gives back a grant whose slots an srun up to 0.6.0 has locked first. It is answered with {@link #ENDED}. */
-    public static final String DECLINE = "decline";
-
     /** A {@link StepGrant} follows this answer. */
     public static final String GRANTED = "granted";
 
@@ -54,7 +51,7 @@ public final class OwnerProtocol {
 
     private OwnerProtocol() {}
 
-    /** Returns the id of a step that the agent of this task owns, which names its directory on each node. */
+    /** Returns the id of a step whose srun is in this task, which names its directory on each node. */
     public static String stepId(String group, String index, int number) {
         return group + "." + StepProtocol.OWNED_INDEX_PREFIX + index + "." + number;
     }

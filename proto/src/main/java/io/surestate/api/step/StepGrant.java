@@ -7,19 +7,18 @@ import java.util.List;
  *
  * @param nodes are in the order of the step's parts
  * @param unfinished has the numbers of the steps whose files the nodes must keep
- * @param locks are the bytes that stand for its slots
  */
-public record StepGrant(int number, List<NodeSlots> nodes, List<Integer> unfinished, List<SlotRange> locks) {
+public record StepGrant(int number, List<NodeSlots> nodes, List<Integer> unfinished) {
+    /** A grant ends with this empty list, also in the owner's journal, because agents and sruns of 0.8.0 read one there. */
+    public static final String END = " 0";
+
     public static StepGrant read(WordReader in) {
         return new StepGrant(
-                in.upTo(Integer.MAX_VALUE),
-                in.list(NodeSlots::read),
-                in.list(item -> item.upTo(Integer.MAX_VALUE)),
-                in.list(SlotRange::read));
+                in.upTo(Integer.MAX_VALUE), in.list(NodeSlots::read), in.list(item -> item.upTo(Integer.MAX_VALUE)));
     }
 
     public String text() {
         return number + " " + WordReader.join(nodes, NodeSlots::text) + " "
-                + WordReader.join(unfinished, String::valueOf) + " " + WordReader.join(locks, SlotRange::text);
+                + WordReader.join(unfinished, String::valueOf) + END;
     }
 }

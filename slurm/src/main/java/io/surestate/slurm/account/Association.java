@@ -4,7 +4,6 @@ import io.surestate.api.ClassAccess;
 import io.surestate.api.Quotas;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
-import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Identity;
@@ -18,7 +17,6 @@ import io.surestate.command.CliContext;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import java.util.ArrayList;
@@ -42,7 +40,6 @@ import java.util.stream.Stream;
  */
 public record Association(
         String cluster,
-        SlurmMode mode,
         TenantStatus status,
         String user,
         String home,
@@ -91,8 +88,7 @@ public record Association(
         Map<String, String> parents = new HashMap<>();
         tenants.forEach(status ->
                 parents.put(status.getTenant().getName(), status.getTenant().getParent()));
-        ClusterMeta meta = session.status().getMeta();
-        String cluster = ClusterName.of(meta, context.environment());
+        String cluster = ClusterName.of(session.status().getMeta(), context.environment());
         List<Association> rows = new ArrayList<>();
         for (TenantStatus status : tenants) {
             String account = status.getTenant().getName();
@@ -109,8 +105,8 @@ public record Association(
                     .forEach(shown::add);
             Map<String, UserShare> shares = shares(status);
             UserShare usual = status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount(status);
-            shown.forEach(name -> rows.add(new Association(
-                    cluster, SlurmMode.of(meta), status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
+            shown.forEach(name -> rows.add(
+                    new Association(cluster, status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
         }
         return rows;
     }
@@ -193,9 +189,9 @@ public record Association(
         return Math.pow(2, -(double) share.getSharePpm() / share.getFairSharePpm());
     }
 
-    /** The scheduler keeps the usage of users only with fair share among them, and that of an older release reports none. */
+    /** The scheduler keeps the usage of users only with fair share among them. */
     private String rawUsage() {
-        if (!mode.fillsUsageFields() || !status.hasDecayedCpuSeconds() || (isUser() && status.getUsersCount() == 0)) {
+        if (!status.hasDecayedCpuSeconds() || (isUser() && status.getUsersCount() == 0)) {
             return "";
         }
         return Long.toString(isUser() ? share.getDecayedCpuSeconds() : status.getDecayedCpuSeconds());

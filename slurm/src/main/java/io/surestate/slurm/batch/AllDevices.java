@@ -9,8 +9,6 @@ import java.util.List;
 
 /** Gives a job with {@code --exclusive} all devices of its nodes, and warns where that may still mean no GPU. */
 final class AllDevices {
-    private static final int FEATURE_LEVEL = 8;
-
     private AllDevices() {}
 
     static void request(TaskGroup.Builder group, SbatchJob.ClusterFacts cluster, Submitter submitter) {
@@ -22,14 +20,10 @@ final class AllDevices {
                 .filter(node -> selector.matches(node.getKey(), node.getValue()))
                 .map(node -> hasGpus(node.getValue()))
                 .toList();
-        group.setAllDevices(cluster.featureLevel() >= FEATURE_LEVEL);
-        if (!withGpus.contains(true)) {
-            return;
-        }
-        if (!group.getAllDevices()) {
-            submitter.warn("--exclusive gives only the GPUs that the job requests, until the cluster has feature level "
-                    + FEATURE_LEVEL);
-        } else if (withGpus.contains(false) && group.getResources().getDevicesCount() == 0) {
+        group.setAllDevices(true);
+        if (withGpus.contains(true)
+                && withGpus.contains(false)
+                && group.getResources().getDevicesCount() == 0) {
             submitter.warn(
                     "--exclusive may choose nodes without GPUs; if the job needs GPUs, add --gpus-per-node=1 as a minimum");
         }

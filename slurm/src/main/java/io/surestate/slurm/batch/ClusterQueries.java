@@ -10,7 +10,6 @@ import io.surestate.api.field.DomainWaits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
@@ -22,19 +21,15 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.client.ClusterTime;
-import io.surestate.client.SurestateException;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.command.job.JobLookup;
 import io.surestate.manifest.Text;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -117,17 +112,10 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> JobFilters.owner(job));
     }
 
-    /** Returns the owners among whose jobs are all that {@link #isMine} accepts. It is empty if the server cannot tell. */
-    public Optional<List<String>> myOwners() {
-        try {
-            String principal = identity().getPrincipal();
-            return Optional.of(principal.equals(Roles.ANONYMOUS) ? List.of(localUser) : List.of(localUser, principal));
-        } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                return Optional.empty();
-            }
-            throw refused;
-        }
+    /** Returns the owners among whose jobs are all that {@link #isMine} accepts. */
+    public List<String> myOwners() {
+        String principal = identity().getPrincipal();
+        return principal.equals(Roles.ANONYMOUS) ? List.of(localUser) : List.of(localUser, principal);
     }
 
     /** Returns the owners among whose jobs are all that {@link #belongsTo} accepts. It is empty if they may be any. */
@@ -135,7 +123,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         if (accounts.isPresent()) {
             return Optional.empty();
         }
-        return user.equals(localUser) ? myOwners() : Optional.of(List.of(user));
+        return Optional.of(user.equals(localUser) ? myOwners() : List.of(user));
     }
 
     public boolean isMine(Job job) {
@@ -194,16 +182,6 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     }
 
     @Override
-    public int featureLevel() {
-        return meta().getFeatureLevel();
-    }
-
-    @Override
-    public SlurmMode mode() {
-        return SlurmMode.of(meta());
-    }
-
-    @Override
     public String clusterName() {
         return ClusterName.of(meta(), environment);
     }
@@ -236,15 +214,8 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return localMillis - clockOffsetMillis;
     }
 
-    public ClusterLevel level() {
-        return ClusterLevel.of(meta());
-    }
-
     @Override
     public Set<String> pools() {
-        if (featureLevel() < FeatureLevels.NODE_POOLS) {
-            return Set.of();
-        }
         return session
                 .call(
                         ConfigurationGrpc.getListResourcesMethod(),

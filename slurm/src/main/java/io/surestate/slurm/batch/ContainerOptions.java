@@ -4,7 +4,6 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.command.input.ContainerValues;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
@@ -112,14 +111,9 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
                 .filter(home -> options.has(JobOption.CONTAINER_MOUNT_HOME));
     }
 
-    /** Returns where the account's home appears. In strict Slurm mode, that of a remapped root is {@code /root}, as under enroot. */
+    /** Returns where the account's home appears. That of a remapped root is {@code /root}, as under enroot. */
     private Optional<String> homeInContainer() {
-        return home().map(home ->
-                options.has(JobOption.CONTAINER_REMAP_ROOT) && mode().mountsHomeOnRoot() ? "/root" : home);
-    }
-
-    private SlurmMode mode() {
-        return SlurmMode.ofJob(submitter.environment());
+        return home().map(home -> options.has(JobOption.CONTAINER_REMAP_ROOT) ? "/root" : home);
     }
 
     public boolean saves() {
@@ -204,7 +198,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         Stream.of(JobOption.CONTAINER_ENTRYPOINT, JobOption.CONTAINER_ENTRYPOINT_LOG)
                 .filter(options::has)
                 .forEach(option -> fields.add(option + " 1"));
-        if (options.has(JobOption.CONTAINER_ENTRYPOINT) && mode().runsEntrypointOncePerNode()) {
+        if (options.has(JobOption.CONTAINER_ENTRYPOINT)) {
             fields.add("container-entrypoint-once 1");
         }
         if (options.has(JobOption.AS_TASKS)) {

@@ -44,12 +44,9 @@ public final class DataSetOption {
                 .build();
     }
 
-    static void applyTo(
-            TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        options.get(JobOption.DATA_SET).filter(text -> !text.isEmpty()).ifPresent(text -> {
-            MissingLevel.of(cluster, TaskGroup.getDescriptor(), TaskGroup.DATA_SETS_FIELD_NUMBER)
-                    .ifPresent(level -> options.refuse(JobOption.DATA_SET, "a cluster at feature level " + level));
-            group.addAllDataSets(parse(text, submitter));
-        });
+    static void applyTo(TaskGroup.Builder group, SlurmOptions options, Submitter submitter) {
+        options.get(JobOption.DATA_SET)
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> group.addAllDataSets(parse(text, submitter)));
     }
 }

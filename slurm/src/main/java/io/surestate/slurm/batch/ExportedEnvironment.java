@@ -3,13 +3,15 @@ package io.surestate.slurm.batch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.Tokens;
-import io.surestate.api.step.StepVariable;
 import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +62,6 @@ public final class ExportedEnvironment {
             withFunctions(submitter.environment()).forEach((name, value) -> {
                 String stored = storedName(name);
                 if (LOCAL.matcher(name).matches()
-                        || name.equals(StepVariable.ENCODED_NAME)
                         || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
@@ -104,7 +105,12 @@ public final class ExportedEnvironment {
         if (function.matches()) {
             return "SLURM_BASH_FUNC_" + function.group(1);
         }
-        return name.isEmpty() || Names.envNameProblem("", name).isEmpty() ? name : StepVariable.encodedName(name);
+        return name.isEmpty() || Names.envNameProblem("", name).isEmpty() ? name : encodedName(name);
+    }
+
+    /** Returns the name under which a job or a plan carries a variable that it cannot name itself. */
+    public static String encodedName(String name) {
+        return StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */

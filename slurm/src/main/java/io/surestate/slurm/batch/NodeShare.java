@@ -3,7 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.Gres;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
@@ -31,11 +30,13 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
     private static final int COUNT_MAX = 1_000_000;
     private static final Pattern NODES = Pattern.compile("([0-9]{1,9}[kK]?)(?:-([0-9]{1,9}[kK]?))?");
 
-    /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum.
-     * In strict Slurm mode, it takes as many of a range as are free now. */
-    static NodeShare of(SlurmOptions options, Supplier<List<NodeUsage>> nodes, int partitionMin, SlurmMode mode) {
+    /**
+     * Takes as many nodes of a range as are free now, and otherwise the fewest on which the job fits. Without {@code --nodes}, it takes
+     * at least the partition's minimum.
+     */
+    static NodeShare of(SlurmOptions options, Supplier<List<NodeUsage>> nodes, int partitionMin) {
         if (Distribution.of(options).isArbitrary()) {
-            return ofHostList(options, mode);
+            return ofHostList(options);
         }
         Optional<Integer> tasks = options.count(JobOption.NTASKS);
         int needed = tasks.flatMap(
@@ -60,32 +61,31 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         int most = Math.max(floor, Math.min(max, tasks.orElse(max)));
         int fewest = Math.max(floor, Math.min(min, most));
         boolean overcommits = options.has(JobOption.OVERCOMMIT);
-        IntFunction<NodeShare> sized = count -> on(count, options, overcommits && mode.overcommitsAlways());
-        if (fewest == most && sized.apply(fewest).equals(on(fewest, options, overcommits))) {
+        IntFunction<NodeShare> sized = count -> on(count, options, overcommits);
+        if (fewest == most) {
             // The nodes cannot change the result, so they are not fetched.
             return sized.apply(fewest);
         }
         List<NodeUsage> cluster = nodes.get();
         int possible = Math.min(most, cluster.size());
-        boolean widest =
-                mode.takesMostNodesOfRange() && options.has(JobOption.NODES) && !options.has(JobOption.USE_MIN_NODES);
+        boolean widest = options.has(JobOption.NODES) && !options.has(JobOption.USE_MIN_NODES);
         Stream<NodeShare> free = IntStream.iterate(widest ? possible : 0, count -> count > fewest, count -> count - 1)
                 .mapToObj(sized)
                 .filter(share -> cluster.stream().filter(share::isFreeOn).count() >= share.nodes());
         Stream<NodeShare> fitting = IntStream.rangeClosed(fewest, possible)
                 .mapToObj(sized)
                 .filter(share -> cluster.stream().filter(share::fits).count() >= share.nodes());
-        return Stream.concat(free, fitting).findFirst().orElseGet(() -> on(fewest, options, overcommits));
+        return Stream.concat(free, fitting).findFirst().orElseGet(() -> sized.apply(fewest));
     }
 
     /** Every node gets the share of the one that the list names most often. */
-    private static NodeShare ofHostList(SlurmOptions options, SlurmMode mode) {
+    private static NodeShare ofHostList(SlurmOptions options) {
         Map<String, Long> counts = options.hostsInOrder(JobOption.NODELIST).stream()
                 .collect(Collectors.groupingBy(host -> host, Collectors.counting()));
         SlurmOptions even = new SlurmOptions(options.syntax());
         even.putAll(options);
         even.put(JobOption.NTASKS, Long.toString(Collections.max(counts.values()) * counts.size()));
-        return on(counts.size(), even, mode.overcommitsAlways() && options.has(JobOption.OVERCOMMIT));
+        return on(counts.size(), even, options.has(JobOption.OVERCOMMIT));
     }
 
     /** Returns the lower (1) or upper (2) bound of {@code --nodes}. */

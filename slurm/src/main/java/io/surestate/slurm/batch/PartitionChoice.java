@@ -10,7 +10,6 @@ import io.surestate.slurm.options.SlurmOptions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Holds what {@code --partition} and {@code --qos} mean on a cluster. The servers decide whether the job may have its classes.
@@ -20,8 +19,6 @@ import java.util.Set;
  * @param partitions those that the job may get
  */
 record PartitionChoice(String jobClass, String qos, List<String> pools, List<JobClass> partitions) {
-    private static final int CHOICES_LEVEL = 11;
-
     static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         boolean mayMatter = options.has(JobOption.PARTITION)
                 || options.has(JobOption.QOS)
@@ -29,39 +26,29 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                         .anyMatch(shape -> shape.node().getSpec().getJobClassesCount() > 0);
         Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
         List<String> named = options.list(JobOption.PARTITION);
-        if (!named.isEmpty() && cluster.mode().refusesUnknownPartition()) {
-            named.stream()
-                    .filter(name -> !name.equals("all")
-                            && !classes.containsKey(name)
-                            && !cluster.pools().contains(name))
-                    .findFirst()
-                    .ifPresent(name -> {
-                        throw CliException.refused("INVALID_ARGUMENT: "
-                                        + Names.message("--partition", name, "one that sinfo lists"))
-                                .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?")
-                                        + ": Invalid partition name specified");
-                    });
-        }
+        named.stream()
+                .filter(name -> !name.equals("all")
+                        && !classes.containsKey(name)
+                        && !cluster.pools().contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw CliException.refused(
+                                    "INVALID_ARGUMENT: " + Names.message("--partition", name, "one that sinfo lists"))
+                            .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?")
+                                    + ": Invalid partition name specified");
+                });
         if (named.contains("all") && !classes.containsKey("all")) {
             named = List.of();
         }
-        Set<String> known = classes.keySet().containsAll(named) ? Set.of() : cluster.pools();
-        List<String> pools = named.stream()
-                .filter(name -> known.contains(name) && !classes.containsKey(name))
-                .toList();
+        List<String> pools =
+                named.stream().filter(name -> !classes.containsKey(name)).toList();
         List<String> others =
                 named.stream().filter(name -> !pools.contains(name)).toList();
         if (classes.isEmpty()) {
-            others.forEach(name -> submitter.warn("no such pool, ignored: --partition " + Names.shown(name)));
             options.get(JobOption.QOS)
                     .ifPresent(name ->
                             submitter.warn("the cluster has no job classes, ignored: --qos " + Names.shown(name)));
             return new PartitionChoice("", "", pools, List.of());
-        }
-        if (others.size() > 1 && cluster.featureLevel() < CHOICES_LEVEL) {
-            submitter.warn(
-                    "of several partitions, the job gets the first that admits it, until the cluster has feature level "
-                            + CHOICES_LEVEL);
         }
         List<JobClass> partitions = classes.values().stream()
                 .filter(one ->

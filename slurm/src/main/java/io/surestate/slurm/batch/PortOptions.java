@@ -3,7 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.Names;
 import io.surestate.api.PortNames;
 import io.surestate.api.limits.JobLimits;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
@@ -15,8 +14,7 @@ import java.util.List;
 final class PortOptions {
     private PortOptions() {}
 
-    static List<String> names(
-            SlurmOptions options, NodeShare share, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+    static List<String> names(SlurmOptions options, NodeShare share, Submitter submitter) {
         List<String> names = new ArrayList<>(options.list(JobOption.PORTS));
         if (!options.has(JobOption.RESV_PORTS)) {
             return names;
@@ -29,10 +27,7 @@ final class PortOptions {
         if (count < 0 || count > most) {
             submitter.warn("ignored: " + Names.message("--resv-ports", text, "a number up to " + most));
         } else if (count > 0) {
-            MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.PORTS_FIELD_NUMBER)
-                    .ifPresentOrElse(
-                            level -> submitter.warn("--resv-ports is ignored below feature level " + level),
-                            () -> names.addAll(PortNames.numbered(count)));
+            names.addAll(PortNames.numbered(count));
         }
         return names;
     }

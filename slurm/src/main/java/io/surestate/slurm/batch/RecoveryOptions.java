@@ -3,8 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.SavedState;
-import io.surestate.api.v1.StallPolicy;
-import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
@@ -13,8 +11,7 @@ import io.surestate.slurm.options.SlurmOptions;
 final class RecoveryOptions {
     private RecoveryOptions() {}
 
-    static void applyTo(
-            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+    static void applyTo(JobSpec.Builder spec, SlurmOptions options) {
         options.get(JobOption.STALL_TIMEOUT, Times::stallMillis)
                 .ifPresent(millis -> spec.getStallBuilder().setTimeoutMillis(millis));
         options.get(JobOption.STALL_PATTERN)
@@ -22,10 +19,6 @@ final class RecoveryOptions {
                 .ifPresent(pattern -> {
                     if (!spec.hasStall()) {
                         options.refuse(JobOption.STALL_PATTERN, "--stall-timeout too");
-                    } else {
-                        MissingLevel.of(cluster, StallPolicy.getDescriptor(), StallPolicy.PATTERN_FIELD_NUMBER)
-                                .ifPresent(level ->
-                                        options.refuse(JobOption.STALL_PATTERN, "a cluster at feature level " + level));
                     }
                     spec.getStallBuilder().setPattern(pattern);
                 });
@@ -36,12 +29,7 @@ final class RecoveryOptions {
             options.refuse(JobOption.ATTEMPTS.ifDeclared(), "1, with --no-requeue");
         }
         options.get(JobOption.SAVES_STATE.ifDeclared(), RecoveryOptions::savedState)
-                .ifPresent(saved -> {
-                    MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.SAVES_STATE_FIELD_NUMBER)
-                            .ifPresentOrElse(
-                                    level -> submitter.warn("--saves-state is ignored below feature level " + level),
-                                    () -> spec.setSavesState(saved));
-                });
+                .ifPresent(spec::setSavesState);
         if (retries || options.has(JobOption.REQUEUE.ifDeclared())) {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP);
         } else if (spec.hasSavesState() && options.has(JobOption.NO_REQUEUE.ifDeclared())) {

@@ -3,7 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.StepProtocol;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.Option;
 import io.surestate.slurm.options.SlurmOptions;
@@ -26,8 +25,7 @@ final class RequestVariables {
 
     private RequestVariables() {}
 
-    static Map<String, String> of(
-            SlurmOptions options, NodeShare share, String name, SlurmMode mode, Submitter submitter) {
+    static Map<String, String> of(SlurmOptions options, NodeShare share, String name, Submitter submitter) {
         Map<String, String> env = new TreeMap<>(Distribution.of(options).variables());
         env.put("SLURM_JOB_NAME", name);
         Segments.addVariable(options, env);
@@ -53,11 +51,10 @@ final class RequestVariables {
         }
         if (options.has(JobOption.SRUN_JOB.ifDeclared())) {
             env.put(StepProtocol.SRUN_JOB_VARIABLE, "1");
-        } else if (mode.limitsStepsToExport()) {
+        } else {
             // srun then exports no more than sbatch did.
             options.get(JobOption.EXPORT).ifPresent(items -> env.put("SLURM_EXPORT_ENV", items));
         }
-        env.putAll(mode.jobVariables());
         return env;
     }
 }

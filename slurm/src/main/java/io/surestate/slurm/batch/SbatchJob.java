@@ -30,7 +30,6 @@ import io.surestate.command.script.DependencyList;
 import io.surestate.command.script.Gres;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.ArrayList;
@@ -74,12 +73,6 @@ public final class SbatchJob {
 
         /** Returns the specification of each node, by name. */
         Map<String, NodeSpec> hardware();
-
-        int featureLevel();
-
-        default SlurmMode mode() {
-            return SlurmMode.DEFAULT;
-        }
 
         default String clusterName() {
             return ClusterName.DEFAULT;
@@ -195,7 +188,7 @@ public final class SbatchJob {
                 .setJobClass(choice().jobClass())
                 .setQos(choice().qos())
                 .addAllPools(choice().pools())
-                .addAllPorts(PortOptions.names(options, share, cluster, submitter));
+                .addAllPorts(PortOptions.names(options, share, submitter));
         annotations(share)
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
@@ -209,13 +202,12 @@ public final class SbatchJob {
             submitter.warn("--exclusive=topo gives the job whole nodes, but other jobs may use the rest of its block");
         }
         if (group.getCount() > 1) {
-            new Segments(options, hardwareFor(share, nodes()), cluster.featureLevel(), submitter)
-                    .applyTo(group, cluster.mode());
+            new Segments(options, hardwareFor(share, nodes()), submitter).applyTo(group);
         }
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
-        environment.putAll(RequestVariables.of(options, share, name(), cluster.mode(), submitter));
+        environment.putAll(RequestVariables.of(options, share, name(), submitter));
         environment.put("SLURM_CLUSTER_NAME", cluster.clusterName());
         // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
         environment.putIfAbsent("PERL_BADLANG", "0");
@@ -244,7 +236,7 @@ public final class SbatchJob {
     }
 
     private NodeShare share() {
-        return NodeShare.of(options, () -> List.copyOf(nodes().values()), choice().minNodes(), cluster.mode());
+        return NodeShare.of(options, () -> List.copyOf(nodes().values()), choice().minNodes());
     }
 
     /** Returns the nodes that the job may get. */
@@ -274,7 +266,7 @@ public final class SbatchJob {
         options.get(JobOption.TYPE, Values::jobType).ifPresent(spec::setType);
         options.get(JobOption.TIME, Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
         options.get(JobOption.STOP_GRACE, Times::graceMillis).ifPresent(spec::setStopGraceMillis);
-        RecoveryOptions.applyTo(spec, options, cluster, submitter);
+        RecoveryOptions.applyTo(spec, options);
         options.get(JobOption.BEGIN, this::time).ifPresent(spec::setNotBeforeMillis);
         options.get(JobOption.DEADLINE, this::time).ifPresent(spec::setDeadlineMillis);
         options.get(JobOption.ARRAY.ifDeclared(), Values::array).ifPresent(spec::setArray);
@@ -284,8 +276,8 @@ public final class SbatchJob {
                 .ifPresent(spec::setDependencies);
         options.get(JobOption.NICE, (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
                 .ifPresent(spec::setPriority);
-        WaitOptions.applyTo(spec, options, cluster, submitter);
-        Switches.applyTo(spec, options, cluster, submitter);
+        WaitOptions.applyTo(spec, options, submitter);
+        Switches.applyTo(spec, options, submitter);
         options.get(JobOption.SIGNAL, WarningSignal::parse).ifPresent(signal -> {
             if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
                 spec.setTimeLimitSignal(signal.forSupervisor());
@@ -329,10 +321,8 @@ public final class SbatchJob {
         Stream.of(JobOption.MEM, JobOption.MEM_PER_CPU)
                 .forEach(option -> options.get(option, Values::bytes)
                         .ifPresent(bytes -> notes.put("slurm/" + option, Long.toString(bytes / Values.MEBIBYTE))));
-        if (options.has(JobOption.OVERSUBSCRIBE) && cluster.mode().recordsOversubscribe()) {
+        if (options.has(JobOption.OVERSUBSCRIBE)) {
             notes.put(OVERSUBSCRIBE, "1");
-        } else if (options.has(JobOption.OVERSUBSCRIBE)) {
-            submitter.warn("no counterpart in Surestate, ignored: --oversubscribe");
         }
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, submitter.caller().account().userName(submitter.environment()));
@@ -363,8 +353,8 @@ public final class SbatchJob {
         options.get(JobOption.CPU_FREQ)
                 .flatMap(CpuFrequencies::ofSlurm)
                 .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
-        TemporaryDisk.applyTo(group, options, cluster, submitter);
-        DataSetOption.applyTo(group, options, cluster, submitter);
+        TemporaryDisk.applyTo(group, options);
+        DataSetOption.applyTo(group, options, submitter);
         share.gres().forEach(gres -> gres.addTo(group));
         options.get(JobOption.LICENSES, (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())

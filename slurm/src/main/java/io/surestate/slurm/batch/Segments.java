@@ -9,10 +9,8 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +24,7 @@ import java.util.stream.Collectors;
  *
  * @param nodes are those that the job may get, by name
  */
-record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLevel, Submitter submitter) {
+record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, Submitter submitter) {
 
     private static final String VARIABLE = "SLURM_JOB_SEGMENT_SIZE";
 
@@ -47,10 +45,10 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
     }
 
     /** Constrains a group that has one task on each of several nodes. */
-    void applyTo(TaskGroup.Builder group, SlurmMode mode) {
+    void applyTo(TaskGroup.Builder group) {
         Optional<Integer> requested = size(options);
         if (requested.isEmpty()) {
-            keepInOneBlock(group, mode);
+            keepInOneBlock(group);
             return;
         }
         // As in Slurm, a job that is smaller than a segment lies in one block.
@@ -58,8 +56,6 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         Optional<String> level = level(group, size);
         if (level.isEmpty()) {
             submitter.warn("--segment is ignored: the job's nodes are in no NVLink domain or supernode");
-        } else if (featureLevel < FeatureLevels.SLICES_OF_NODES) {
-            submitter.warn("--segment is ignored below feature level " + FeatureLevels.SLICES_OF_NODES);
         } else if (group.getCount() % size != 0) {
             options.refuse(JobOption.SEGMENT, "a number that divides the job's " + group.getCount() + " nodes");
         } else {
@@ -67,26 +63,22 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         }
     }
 
-    /** An operator has declared the blocks. Discovered domains count only in strict mode, and for jobs that can use their links. */
-    private void keepInOneBlock(TaskGroup.Builder group, SlurmMode mode) {
-        boolean accelerated = group.getResources().getDevicesCount() > 0 || group.getAllDevices();
+    /** Only the blocks that an operator has declared count. In discovered domains, a job is placed as one from a job file is. */
+    private void keepInOneBlock(TaskGroup.Builder group) {
         List<NodeSpec> suitable = suitable(group);
-        (mode.keepsJobInOneDomain() && accelerated ? LEVELS : List.of(BLOCK))
-                .stream()
-                        .filter(level ->
-                                segments(suitable, level, group.getCount()) > 0 && coversAllKinds(suitable, level))
-                        .findFirst()
-                        .ifPresent(level -> group.getTopologyBuilder().setWithin(level));
+        if (segments(suitable, BLOCK, group.getCount()) > 0 && coversAllKinds(suitable)) {
+            group.getTopologyBuilder().setWithin(BLOCK);
+        }
     }
 
-    /** A job that may also run on a kind of node without such domains must not be kept from it. One node that has lost its domain is no kind. */
-    private static boolean coversAllKinds(List<NodeSpec> nodes, String level) {
+    /** A job that may also run on a kind of node without blocks must not be kept from it. One node that has lost its block is no kind. */
+    private static boolean coversAllKinds(List<NodeSpec> nodes) {
         Map<Set<String>, Boolean> covered = new HashMap<>();
         for (NodeSpec node : nodes) {
             covered.merge(
                     node.getDevicesList().stream().map(Device::getModel).collect(Collectors.toSet()),
                     node.getDomainsList().stream()
-                            .anyMatch(domain -> domain.getLevel().equals(level)),
+                            .anyMatch(domain -> domain.getLevel().equals(BLOCK)),
                     Boolean::logicalOr);
         }
         return !covered.containsValue(false);

@@ -9,20 +9,14 @@ import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.time.Duration;
-import java.util.Optional;
 
-/**
- * Translates {@code --switches=COUNT[@TIME]} to a wait for that many domains. Released versions accept any value, so a malformed one
- * causes only a warning.
- */
+/** Translates {@code --switches=COUNT[@TIME]} to a wait for that many domains. It only tunes a job, so a malformed value causes a warning. */
 final class Switches {
     private Switches() {}
 
-    static void applyTo(
-            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        applySwitches(spec, options, cluster, submitter);
+    static void applyTo(JobSpec.Builder spec, SlurmOptions options, Submitter submitter) {
+        applySwitches(spec, options, submitter);
         options.get(JobOption.IMMEDIATE.ifDeclared())
-                .filter(seconds -> missingLevel(cluster).isEmpty())
                 .ifPresent(seconds -> endInTime(spec, Long.parseLong("0" + seconds)));
     }
 
@@ -34,19 +28,9 @@ final class Switches {
                 Math.min(wanted, Duration.ofSeconds(patienceSeconds / 2).toMillis()));
     }
 
-    private static Optional<Integer> missingLevel(SbatchJob.ClusterFacts cluster) {
-        return MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MAX_DOMAINS_FIELD_NUMBER);
-    }
-
-    private static void applySwitches(
-            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+    private static void applySwitches(JobSpec.Builder spec, SlurmOptions options, Submitter submitter) {
         String text = options.get(JobOption.SWITCHES).orElse("");
         if (text.isEmpty()) {
-            return;
-        }
-        Optional<Integer> missing = missingLevel(cluster);
-        if (missing.isPresent()) {
-            submitter.warn("--switches is ignored below feature level " + missing.get());
             return;
         }
         try {

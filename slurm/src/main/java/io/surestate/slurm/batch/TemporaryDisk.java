@@ -3,7 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Storage;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
@@ -12,13 +11,8 @@ import io.surestate.slurm.options.SlurmOptions;
 public final class TemporaryDisk {
     private TemporaryDisk() {}
 
-    static void applyTo(
-            TaskGroup.Builder group, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        if (options.has(JobOption.TMP) && cluster.mode().reservesTemporaryDisk()) {
-            options.get(JobOption.TMP, Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
-        } else if (options.has(JobOption.TMP)) {
-            submitter.warn("only strict mode from edition 2 reserves disk space, ignored: --tmp");
-        }
+    static void applyTo(TaskGroup.Builder group, SlurmOptions options) {
+        options.get(JobOption.TMP, Values::bytes).ifPresent(group.getResourcesBuilder()::setStorageBytes);
     }
 
     /** Returns the most that a job can get on this node. */

@@ -3,7 +3,6 @@ package io.surestate.slurm.batch;
 import io.surestate.api.Dependency;
 import io.surestate.api.Names;
 import io.surestate.api.TimeLimits;
-import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
@@ -15,47 +14,20 @@ import java.util.Optional;
 
 /** Translates the options that decide how long a job waits: its minimum time, its priority, and what a failed dependency does. */
 final class WaitOptions {
-    private static final String BELOW_LEVEL = "the cluster is below feature level ";
-
     private WaitOptions() {}
 
     /** Applies the options. The spec must already have its other times and its dependencies. */
-    static void applyTo(
-            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+    static void applyTo(JobSpec.Builder spec, SlurmOptions options, Submitter submitter) {
         options.get(JobOption.TIME_MIN, Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);
         checkTimes(spec, options, submitter.now().toInstant().toEpochMilli());
         if (spec.getMinTimeLimitMillis() == spec.getTimeLimitMillis()) {
             spec.clearMinTimeLimitMillis();
         }
-        options.get(JobOption.PRIORITY, (option, text) -> SlurmPriority.parse(option, text, cluster.mode()))
+        options.get(JobOption.PRIORITY, SlurmPriority::parse)
                 .ifPresent(priority -> priority.ifPresentOrElse(spec::setPriority, () -> spec.setHeld(true)));
         Optional<Boolean> kills = options.get(JobOption.KILL_ON_INVALID_DEP.ifDeclared(), WaitOptions::yesOrNo);
-        if (!Dependency.listOf(spec.getDependencies()).isEmpty()
-                && !kills.orElseGet(() -> !cluster.mode().keepsUnsatisfiableJobPending())) {
+        if (!Dependency.listOf(spec.getDependencies()).isEmpty() && !kills.orElse(false)) {
             spec.getDependenciesBuilder().setKeepPending(true);
-        }
-        fitToLevel(spec, options, cluster, submitter);
-    }
-
-    private static void fitToLevel(
-            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        if (spec.getMinTimeLimitMillis() != 0) {
-            MissingLevel.of(cluster, JobSpec.getDescriptor(), JobSpec.MIN_TIME_LIMIT_MILLIS_FIELD_NUMBER)
-                    .ifPresent(level -> {
-                        spec.clearMinTimeLimitMillis();
-                        submitter.warn(BELOW_LEVEL + level + ", ignored: --time-min");
-                    });
-        }
-        if (spec.getDependencies().getKeepPending()) {
-            MissingLevel.of(cluster, Dependencies.getDescriptor(), Dependencies.KEEP_PENDING_FIELD_NUMBER)
-                    .ifPresent(level -> {
-                        spec.getDependenciesBuilder().clearKeepPending();
-                        submitter.warn(BELOW_LEVEL + level + ", ignored: --kill-on-invalid-dep");
-                    });
-        }
-        if (spec.getDependencies().getAny()) {
-            MissingLevel.of(cluster, Dependencies.getDescriptor(), Dependencies.ANY_FIELD_NUMBER)
-                    .ifPresent(level -> options.refuse(JobOption.DEPENDENCY, "no ?, while " + BELOW_LEVEL + level));
         }
     }
 

@@ -10,7 +10,6 @@ import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.JobInspection;
 import io.surestate.slurm.format.AccountingTable;
@@ -35,6 +34,7 @@ import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.options.VariableScope;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,9 +44,7 @@ import picocli.CommandLine.Command;
 /** Lists live and finished jobs and their steps as Slurm does. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {
-            "List your jobs since midnight, including finished ones. In strict mode, root gets those of all users."
-        },
+        description = {"List your jobs since midnight, including finished ones. Root gets those of all users."},
         footer = {
             "",
             "Examples:",
@@ -83,11 +81,15 @@ final class Sacct extends SlurmCommand {
         long now = context.time().millis();
         Columns<JobRecord> columns = JobColumns.ofAccounting(options, times(), now);
         // A bad format is refused before any request.
-        table(options, columns, SlurmMode.DEFAULT, now);
+        String format = AccountingFields.expand(format(options), columns);
+        AccountingTable<StepAccounting.Line> table = table(options, columns, format, now);
         List<StepId> ids = StepId.all(options.get(SacctOption.JOBS).stream().toList());
         context.caller().awaitTurn();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
+            if (options.has(SacctOption.JSON) || format.toLowerCase(Locale.ROOT).contains("reason")) {
+                cluster.withWaitReasons();
+            }
             TimeWindow window = TimeWindow.of(
                     options, context.time().instant().atZone(context.caller().zone()));
             JobSelection selection = selection(options, cluster, window);
@@ -97,13 +99,7 @@ final class Sacct extends SlurmCommand {
             if (options.has(SacctOption.JSON)) {
                 printJson(parts, columns, cluster);
             } else {
-                printTable(
-                        parts,
-                        table(options, columns, cluster.mode(), now),
-                        ids,
-                        options,
-                        new StepLookup(context, session, cluster),
-                        cluster);
+                printTable(parts, table, ids, options, new StepLookup(context, session, cluster));
             }
             // The warnings come last, because a purge may happen while the jobs are read.
             new PurgedJobs(
@@ -141,31 +137,21 @@ final class Sacct extends SlurmCommand {
     }
 
     private AccountingTable<StepAccounting.Line> table(
-            SlurmOptions options, Columns<JobRecord> columns, SlurmMode mode, long nowMillis) {
-        Columns<JobRecord> shown = mode.printsAccountingFieldsAsSlurm()
-                ? AccountingColumns.asInSlurm(columns, Suppliers.memoize(() -> GroupNames.read(context.caller())))
-                : columns;
-        boolean slurmsLong =
-                options.has(SacctOption.LONG) && !options.has(SacctOption.FORMAT) && mode.hasLongFormatsOfSlurm();
-        return new AccountingTable<>(
-                StepAccounting.columns(
-                        mode.fillsUsageFields() ? shown : AccountingColumns.withoutUsage(shown), times(), nowMillis),
-                slurmsLong ? AccountingFields.LONG : AccountingFields.expand(format(options), columns, mode),
-                options);
+            SlurmOptions options, Columns<JobRecord> columns, String format, long nowMillis) {
+        Columns<JobRecord> shown =
+                AccountingColumns.asInSlurm(columns, Suppliers.memoize(() -> GroupNames.read(context.caller())));
+        return new AccountingTable<>(StepAccounting.columns(shown, times(), nowMillis), format, options);
     }
 
     private void printJson(Iterator<List<JobRecord>> parts, Columns<JobRecord> columns, ClusterQueries cluster) {
-        SlurmJson.Version version =
-                cluster.mode().printsStateAsList() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
         // A failure of the first request must not leave half a document.
         Iterator<JobRecord> rows =
                 Iterators.concat(parts.next().iterator(), Iterators.concat(Iterators.transform(parts, List::iterator)));
         SlurmJson.print(
                 "sacct",
                 cluster.clusterName(),
-                version,
                 "jobs",
-                Streams.stream(rows).map(row -> JobJson.ofAccounting(row, columns, version)),
+                Streams.stream(rows).map(row -> JobJson.ofAccounting(row, columns)),
                 context.out());
     }
 
@@ -174,10 +160,8 @@ final class Sacct extends SlurmCommand {
             AccountingTable<StepAccounting.Line> table,
             List<StepId> ids,
             SlurmOptions options,
-            StepLookup steps,
-            ClusterQueries cluster) {
-        boolean allSteps = !options.has(SacctOption.ALLOCATIONS)
-                && (options.has(SacctOption.STEPS) || cluster.mode().listsStepsUnasked());
+            StepLookup steps) {
+        boolean allSteps = !options.has(SacctOption.ALLOCATIONS);
         if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
             StepLookup.prepare(context);
         }
@@ -191,11 +175,11 @@ final class Sacct extends SlurmCommand {
     }
 
     private String format(SlurmOptions options) {
+        if (options.has(SacctOption.LONG) && !options.has(SacctOption.FORMAT)) {
+            return AccountingFields.LONG;
+        }
         String requested = options.get(SacctOption.FORMAT).orElse("")
-                + (options.has(SacctOption.BRIEF) ? ",JobID,State,ExitCode" : "")
-                + (options.has(SacctOption.LONG) && !options.has(SacctOption.FORMAT)
-                        ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
-                        : "");
+                + (options.has(SacctOption.BRIEF) ? ",JobID,State,ExitCode" : "");
         if (!requested.isEmpty()) {
             return requested;
         }
@@ -218,7 +202,7 @@ final class Sacct extends SlurmCommand {
         if (Stream.of(SacctOption.JOBS, SacctOption.USER, SacctOption.ALLUSERS).noneMatch(options::has)) {
             boolean root =
                     context.caller().account().userName(context.environment()).equals("root");
-            options.put(root && cluster.mode().listsAllUsersForRoot() ? SacctOption.ALLUSERS : SacctOption.ME, "");
+            options.put(root ? SacctOption.ALLUSERS : SacctOption.ME, "");
         }
         return new JobSelection(cluster, options);
     }
@@ -236,10 +220,8 @@ final class Sacct extends SlurmCommand {
                 .map(jobs -> List.of(jobs).iterator())
                 .orElseGet(() -> new HistoryParts(cluster, selection.filter().forServer(), window));
         boolean byIdAlone = options.has(SacctOption.JOBS) && !options.has(SacctOption.STATE);
-        Predicate<JobRecord> counted = row -> byIdAlone
-                || window.hasSeenStart(row.run())
-                || !cluster.mode().listsJobsOnceEligible()
-                || window.containsEligible(row);
+        Predicate<JobRecord> counted =
+                row -> byIdAlone || window.hasSeenStart(row.run()) || window.containsEligible(row);
         return Iterators.transform(
                 parts,
                 jobs -> selection.runs(jobs, window, counted).stream()

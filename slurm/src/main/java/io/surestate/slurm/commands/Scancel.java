@@ -119,11 +119,7 @@ final class Scancel extends SlurmCommand {
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             JobSelection selection = new JobSelection(cluster, options);
-            selection.filter().checkNodes(warning -> {
-                if (!options.has(ScancelOption.QUIET)) {
-                    context.err().println("scancel: warning: " + warning);
-                }
-            });
+            selection.filter().checkNodes();
             List<Job> jobs = new ArrayList<>(ids.isEmpty() ? selection.live() : List.of());
             List<String> unknown = new ArrayList<>();
             new JobIds(cluster.jobs())
@@ -133,7 +129,7 @@ final class Scancel extends SlurmCommand {
             if (targets.isEmpty() && !filters.isEmpty()) {
                 dialog.nothingMatches(filters);
             }
-            OptionalInt signal = signal(options, cluster);
+            OptionalInt signal = signal(options);
             if (signal.isEmpty()) {
                 Stream<Job> confirmed = withoutCovered(targets, options).stream()
                         .filter(job -> dialog.cancels(new JobRecord(job, "", cluster)));
@@ -145,7 +141,7 @@ final class Scancel extends SlurmCommand {
                     confirmed.forEachOrdered(job -> submission.cancel(job, "scancel"));
                 }
             } else {
-                if (!ids.isEmpty() && cluster.mode().delaysSignalUntilStart()) {
+                if (!ids.isEmpty()) {
                     awaitStarts(targets, cluster);
                 }
                 JobChangeLoop.run(
@@ -156,7 +152,7 @@ final class Scancel extends SlurmCommand {
                                 .toList(),
                         job -> signal(session, job, Integer.toString(signal.getAsInt()), options));
             }
-            reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, cluster, dialog);
+            reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, dialog);
         }
         return ExitCode.DONE;
     }
@@ -202,12 +198,10 @@ final class Scancel extends SlurmCommand {
         }
     }
 
-    /** Returns the signal to send, or empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
-    private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
+    /** Returns the signal to send, or empty if the jobs are to be cancelled, as with KILL. */
+    private static OptionalInt signal(SlurmOptions options) {
         return options.get(ScancelOption.SIGNAL)
                 .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
-                .filter(name ->
-                        !name.matches("(?i)(SIG)?TERM|15") || cluster.mode().sendsTermAsSignal())
                 .map(name -> OptionalInt.of(Signals.number(name).orElseThrow()))
                 .orElse(OptionalInt.empty());
     }
@@ -221,16 +215,15 @@ final class Scancel extends SlurmCommand {
                 .toList();
     }
 
-    /** In strict mode, as in Slurm, it is no failure to cancel a job that does not exist. */
+    /** As in Slurm, it is no failure to cancel a job that does not exist. */
     private static void reportUnknown(
-            List<String> ids, boolean plainCancel, SlurmOptions options, ClusterQueries cluster, CancelDialog dialog) {
+            List<String> ids, boolean plainCancel, SlurmOptions options, CancelDialog dialog) {
         if (ids.isEmpty() || options.has(ScancelOption.QUIET)) {
             return;
         }
         if (!plainCancel
                 || options.has(ScancelOption.INTERACTIVE)
-                || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
-                || !cluster.mode().ignoresCancelOfUnknownJob()) {
+                || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))) {
             throw JobSelection.invalidId(NameLists.of(ids).replace(", ", ","));
         }
         ids.forEach(dialog::unknown);

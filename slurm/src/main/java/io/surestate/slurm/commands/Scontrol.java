@@ -16,7 +16,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.HostOrder;
 import io.surestate.slurm.control.JobControl;
@@ -199,10 +198,7 @@ final class Scontrol extends SlurmCommand {
         List<Job> jobs = ids.isEmpty()
                 ? selection.recent(context.time().millis())
                 : selection.require(JobSelection.ids(List.of(ids)), true);
-        if (!ids.isEmpty()
-                && jobs.size() == 1
-                && selection.wasRemovedFromArray(jobs.get(0))
-                && cluster.mode().forgetsRemovedElements()) {
+        if (!ids.isEmpty() && jobs.size() == 1 && selection.wasRemovedFromArray(jobs.get(0))) {
             throw JobSelection.invalidId(ids);
         }
         if (options.has(ScontrolOption.JSON)) {
@@ -220,7 +216,7 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No jobs in the system");
         }
-        JobDetails details = new JobDetails(options, times(), context.time().millis(), cluster.mode());
+        JobDetails details = new JobDetails(options, times(), context.time().millis());
         List<JobRecord> rows = selection.records(jobs, true);
         printHeading(session, rows.size(), options);
         rows.forEach(row -> print(details.lines(row).stream(), options));
@@ -284,8 +280,7 @@ final class Scontrol extends SlurmCommand {
             printJson(session, "partitions", found.stream());
             return;
         }
-        List<List<String>> records = ClusterRecords.partitions(
-                SlurmMode.of(session.status().getMeta()), Partitions.of(session), NodeLists.all(session), named);
+        List<List<String>> records = ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named);
         printHeading(session, records.size(), options);
         records.forEach(lines -> print(lines.stream(), options));
     }

@@ -5,7 +5,6 @@ import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -40,9 +39,6 @@ final class Sdiag extends SlurmCommand {
             GetQueueResponse queue = session.call(
                     SchedulingGrpc.getGetQueueMethod(),
                     GetQueueRequest.newBuilder().setTenant(session.tenant()).build());
-            if (!queue.hasStatistics()) {
-                throw CliException.refused("UNSUPPORTED: the leader counts nothing (expected: version 0.6.0 or newer)");
-            }
             GetStatusResponse status = session.status();
             SchedulerReport report = new SchedulerReport(
                     queue.getStatistics(),

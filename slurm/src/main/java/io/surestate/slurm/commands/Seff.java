@@ -82,7 +82,7 @@ final class Seff extends SlurmCommand {
             lines.add("Memory Utilized: " + size(peak));
             lines.add("Memory Efficiency: " + percent(peak, held.memoryBytes()) + " of " + size(held.memoryBytes()));
         }
-        if (held.gpus() > 0 && record.cluster().mode().reportsGpuEfficiency()) {
+        if (held.gpus() > 0) {
             lines.addAll(gpus(TresUsage.of(record, job.tasks()), held.gpus()));
         }
         return String.join("\n", lines) + "\n";

@@ -86,8 +86,8 @@ final class Sinfo extends SlurmCommand {
             NodeFacts facts =
                     new NodeFacts(session, context.environment(), context.time().millis());
             Partitions partitions = facts.partitions();
-            RowFormat<NodeRow> format = given.orElseGet(() -> new RowFormat<>(
-                    columns, options, defaultFormat(options, all, partitions, listing.hasLongFormatOfSlurm(session))));
+            RowFormat<NodeRow> format =
+                    given.orElseGet(() -> new RowFormat<>(columns, options, defaultFormat(options, all, partitions)));
             if (showsEmptyPartitions(options, format)) {
                 all.addAll(partitions.placeholders(all).toList());
             }
@@ -226,16 +226,16 @@ final class Sinfo extends SlurmCommand {
                 || ((state.equals("plnd") || "planned".startsWith(state)) && facts.isPlanned(node));
     }
 
-    /** The columns of names are as wide as the longest. Only strict Slurm mode has all the columns of {@code --long}. */
-    private static String defaultFormat(
-            SlurmOptions options, List<NodeLists.Entry> nodes, Partitions partitions, boolean asSlurm) {
+    /** The columns of names are as wide as the longest. */
+    private static String defaultFormat(SlurmOptions options, List<NodeLists.Entry> nodes, Partitions partitions) {
+        boolean isLong = options.has(SinfoOption.LONG);
         int partition = Stream.concat(
                         partitions.classes().values().stream().filter(one -> !one.getQos()),
                         nodes.stream().map(partitions::rules))
                 .mapToInt(rules -> rules.getName().length() + (rules.getIsDefault() ? 1 : 0))
                 .reduce("PARTITION".length(), Math::max);
         if (options.has(SinfoOption.LIST_REASONS)) {
-            return asSlurm ? "%20E %12U %19H %6t %N" : "%20E %9u %19H %N";
+            return isLong ? "%20E %12U %19H %6t %N" : "%20E %9u %19H %N";
         }
         if (options.has(SinfoOption.SUMMARIZE)) {
             return "%" + partition + "P %.5a %.10l %.16F %N";
@@ -244,10 +244,9 @@ final class Sinfo extends SlurmCommand {
             int name = nodes.stream()
                     .mapToInt(entry -> entry.node().getName().length())
                     .reduce("NODELIST".length(), Math::max);
-            String more = asSlurm ? "%.11T %.4c %.8z %.8m %.8d %.6w %.8f %20E" : "%.11T %.4c %.8m %.8f %20E";
-            return "%" + (name + 1) + "N %.6D %." + partition + "P " + (options.has(SinfoOption.LONG) ? more : "%6t");
+            String more = isLong ? "%.11T %.4c %.8z %.8m %.8d %.6w %.8f %20E" : "%6t";
+            return "%" + (name + 1) + "N %.6D %." + partition + "P " + more;
         }
-        return "%" + partition + "P %.5a %.10l " + (asSlurm ? "%.10s %.4r %.8h %.10g " : "")
-                + (options.has(SinfoOption.LONG) ? "%.6D %.11T %N" : "%.6D %.6t %N");
+        return "%" + partition + "P %.5a %.10l " + (isLong ? "%.10s %.4r %.8h %.10g %.6D %.11T %N" : "%.6D %.6t %N");
     }
 }

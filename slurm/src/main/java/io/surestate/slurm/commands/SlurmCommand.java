@@ -1,23 +1,15 @@
 package io.surestate.slurm.commands;
 
 import com.google.common.base.Suppliers;
-import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
-import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.Version;
 import io.surestate.command.connect.Connection;
-import io.surestate.command.connect.Session;
-import io.surestate.manifest.config.ConfigException;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.SlurmJson;
 import io.surestate.slurm.format.SlurmTimes;
 import io.surestate.slurm.options.UsageRequested;
-import io.surestate.tls.TlsException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -48,26 +40,10 @@ abstract class SlurmCommand implements Callable<Integer> {
         return times.get();
     }
 
-    /** Prints the version, which in strict mode is that of Slurm, because programs choose by it what they call. */
+    /** Prints the version of Slurm, because programs choose by it what they call. */
     final int printVersion() {
-        if (!mode().namesSlurmsVersion()) {
-            return new Version(context).call();
-        }
-        context.out().println("slurm " + SlurmJson.Version.V24_11.release());
+        context.out().println("slurm " + SlurmJson.RELEASE);
         return ExitCode.DONE;
-    }
-
-    /** The version needs no cluster, so one that does not answer counts as not strict. */
-    private SlurmMode mode() {
-        Optional<SlurmMode> ofJob = SlurmMode.recordedIn(context.environment());
-        if (context.environment().containsKey("SURESTATE_JOB_UID") && ofJob.isPresent()) {
-            return ofJob.get();
-        }
-        try (Session session = connection.openIfConfigured()) {
-            return SlurmMode.of(session.status().getMeta());
-        } catch (SurestateException | CliException | ConfigException | TlsException unknown) {
-            return SlurmMode.DEFAULT;
-        }
     }
 
     final void setArguments(List<String> words) {

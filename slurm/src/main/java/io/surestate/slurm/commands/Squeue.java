@@ -89,7 +89,7 @@ final class Squeue extends SlurmCommand {
                 cluster.jobs().includeVariables(RequestColumns.VARIABLES);
             }
             JobSelection selection = new JobSelection(cluster, options);
-            selection.filter().checkNodes(this::warn);
+            selection.filter().checkNodes();
             Function<List<Job>, List<JobRecord>> lines = jobs -> selection.records(jobs, finishedToo).stream()
                     .filter(row -> hasLicense(row, options))
                     .toList();
@@ -139,7 +139,7 @@ final class Squeue extends SlurmCommand {
                 .toList());
         new Listing(context, connection, options).run(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            new OptionFilter(cluster, options).checkNodes(this::warn);
+            new OptionFilter(cluster, options).checkNodes();
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
             format.print(
                     columns.sort(
@@ -148,10 +148,6 @@ final class Squeue extends SlurmCommand {
                     context.out());
         });
         return ExitCode.DONE;
-    }
-
-    private void warn(String warning) {
-        context.err().println("squeue: warning: " + warning);
     }
 
     private static boolean hasLicense(JobRecord row, SlurmOptions options) {

@@ -15,7 +15,6 @@ import io.surestate.command.exec.RemoteCommand;
 import io.surestate.command.follow.OutputFollower;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.ContainerOptions;
@@ -33,7 +32,6 @@ import io.surestate.slurm.step.JobAllocation;
 import io.surestate.slurm.step.JobComponents;
 import io.surestate.slurm.step.SrunSignals;
 import io.surestate.slurm.step.Step;
-import io.surestate.slurm.step.StepRelay;
 import io.surestate.slurm.submit.AttachedJob;
 import io.surestate.slurm.submit.InteractiveJob;
 import io.surestate.slurm.submit.JobInput;
@@ -101,12 +99,6 @@ final class Srun extends SlurmCommand {
                     .ifPresent(job ->
                             JobComponents.read(job, connection).describe().forEach(context.out()::println));
             return ExitCode.DONE;
-        }
-        if (options.has(JobOption.RELAY)) {
-            context.caller().requireOwnProcess();
-            return JobAllocation.find(context.environment())
-                    .map(job -> new StepRelay(context, job).run(connection))
-                    .orElse(ExitCode.REFUSED);
         }
         if (options.get(JobOption.MPI).equals(Optional.of("list"))) {
             context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
@@ -185,7 +177,7 @@ final class Srun extends SlurmCommand {
         return beyond;
     }
 
-    /** Runs a step in the job of {@code --jobid}, or else the command once, as {@code job exec} does. */
+    /** Runs a step in the job of {@code --jobid}, or in a job without steps the command once, as {@code job exec} does. */
     private int join(List<String> words, SlurmOptions options, Submitter submitter) {
         String id = options.get(JobOption.JOBID).orElseThrow();
         try (Session session = connection.open()) {
@@ -196,23 +188,11 @@ final class Srun extends SlurmCommand {
                             cluster.unknownJob(id).inSlurm("Unable to confirm allocation for job " + Names.shown(id)))
                     .getJob();
             JoinedJob.requireRunning(job, id);
-            List<Option> beyond = beyondOneCommand(options);
-            boolean hasLayout = Stream.of(
-                            JobOption.EXPORT,
-                            JobOption.NTASKS_PER_NODE,
-                            JobOption.EXCLUDE,
-                            JobOption.RELATIVE,
-                            JobOption.HET_GROUP)
-                    .anyMatch(options::has);
-            boolean step = !beyond.isEmpty()
-                    || (hasLayout && cluster.mode().joinsWithStepForLayout())
-                    || options.hosts(JobOption.NODELIST).size() > 1
-                    || options.components().size() > 1
-                    || cluster.mode().joinsJobsWithStep();
-            if (step && JoinedJob.hasSteps(job)) {
+            if (JoinedJob.hasSteps(job)) {
                 return new JoinedJob(context, session, job).run(words, options, submitter);
             }
-            beyond.forEach(option -> options.refuse(option, "one command, because this job has no steps"));
+            beyondOneCommand(options)
+                    .forEach(option -> options.refuse(option, "one command, because this job has no steps"));
             Stream.of(
                             JobOption.LABEL,
                             JobOption.CPUS_PER_TASK,
@@ -256,7 +236,7 @@ final class Srun extends SlurmCommand {
         if (options.get(JobOption.INPUT).filter(JobInput::isLocalFile).isPresent()) {
             options.remove(JobOption.INPUT);
         }
-        List<String> arguments = commands(options.components(), submission.mode(), submitter);
+        List<String> arguments = commands(options.components(), submitter);
         options.remove(JobOption.INPUT);
         input.ifPresent(forwarded -> options.put(JobOption.STREAMED_INPUT, ""));
         Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), log(options));
@@ -278,7 +258,7 @@ final class Srun extends SlurmCommand {
                     JobNumbers.of(job.getUid()) + ".0",
                     number -> submission.signal(job, number),
                     () -> submission.cancel(job, "srun was interrupted"));
-            signals.trap(submission.mode());
+            signals.trap();
             try {
                 OutputFollower.followFirstTask(context, session, job.getUid());
             } finally {
@@ -357,7 +337,7 @@ final class Srun extends SlurmCommand {
     }
 
     /** Returns what the new job's own srun is to run. */
-    private static List<String> commands(List<SlurmOptions> components, SlurmMode mode, Submitter submitter) {
+    private static List<String> commands(List<SlurmOptions> components, Submitter submitter) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < components.size(); at++) {
             SlurmOptions component = components.get(at);
@@ -385,10 +365,7 @@ final class Srun extends SlurmCommand {
                 words.add("--nodelist=" + String.join(",", component.hostsInOrder(JobOption.NODELIST)));
                 component.get(JobOption.NTASKS).ifPresent(count -> words.add("--ntasks=" + count));
             }
-            component
-                    .get(JobOption.CPUS_PER_TASK)
-                    .filter(count -> mode.fillsCpusWithTasks())
-                    .ifPresent(count -> words.add("--cpus-per-task=" + count));
+            component.get(JobOption.CPUS_PER_TASK).ifPresent(count -> words.add("--cpus-per-task=" + count));
             if (ContainerOptions.areGiven(component)) {
                 words.add("--" + JobOption.OWN_JOB);
                 words.addAll(new ContainerOptions(component, submitter).removeForSrun());

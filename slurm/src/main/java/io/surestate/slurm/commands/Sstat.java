@@ -87,8 +87,7 @@ final class Sstat extends SlurmCommand {
                 new AccountingTable<>(columns, options.get(SstatOption.FORMAT).orElse(DEFAULT), options);
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            boolean allSteps =
-                    options.has(SstatOption.ALLSTEPS) && cluster.mode().listsStepsUnasked();
+            boolean allSteps = options.has(SstatOption.ALLSTEPS);
             if (allSteps || steps.stream().anyMatch(StepId::isNumbered)) {
                 StepLookup.prepare(context);
             }

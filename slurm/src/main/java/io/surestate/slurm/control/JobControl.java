@@ -24,7 +24,6 @@ import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.job.JobSelection;
 import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.step.JobAllocation;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,16 +74,11 @@ public final class JobControl {
         }
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            if (request.getSpecialExit()) {
-                cluster.level().require(FeatureLevels.REQUEUE_FINISHED, "for State=SpecialExit");
-            }
             Requeues requeues = new Requeues(session, cluster.jobs());
             List<Map.Entry<String, String>> targets = new ArrayList<>();
             for (Job job : find(cluster, ids)) {
                 boolean over = job.getStatus().getFinishedMillis() != 0;
-                if (!incomplete
-                        && JobSelection.isArray(job)
-                        && (over || cluster.mode().requeuesFinishedElements())) {
+                if (!incomplete && JobSelection.isArray(job)) {
                     requeues.idsOf(job).forEach(id -> targets.add(Map.entry(job.getTenant(), id)));
                 } else if (!(incomplete && over)) {
                     targets.add(Map.entry(job.getTenant(), job.getUid()));
@@ -127,13 +121,9 @@ public final class JobControl {
                     cluster,
                     context.time().instant().atZone(context.caller().zone()));
             List<Job> jobs = find(cluster, List.of(settings.ids()));
-            cluster.level().requireJobChanges();
             update(session, jobs, job -> {
                 UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
                 settings.applyTo(job, request);
-                if (request.hasChanges()) {
-                    cluster.level().requireFor(request.getChanges());
-                }
                 return request;
             });
         }
@@ -168,7 +158,6 @@ public final class JobControl {
                     .filter(job -> SlurmState.of(job) == SlurmState.PENDING && !job.hasElement())
                     .filter(job -> line.apply(job).equals(own) && !named.contains(job.getUid()))
                     .toList();
-            cluster.level().requireJobChanges();
             Map<Job, Integer> priorities = reordered(first, others);
             update(
                     session,

@@ -122,22 +122,19 @@ final class JobSettings {
         Supplier<List<String>> older = () -> cluster.jobsNamed(ClusterQueries.nameOf(job)).stream()
                 .filter(uid -> uid.compareTo(job.hasElement() ? job.getElement().getArrayUid() : job.getUid()) < 0)
                 .toList();
-        boolean stays = job.getSpec().hasDependencies()
-                ? job.getSpec().getDependencies().getKeepPending()
-                : cluster.mode().keepsUnsatisfiableJobPending();
+        boolean stays = !job.getSpec().hasDependencies()
+                || job.getSpec().getDependencies().getKeepPending();
         return DependencyList.parse(key, text.equals("0") ? "" : text, older).toBuilder()
                 .setKeepPending(stays)
                 .build();
     }
 
-    /** In strict mode, as in Slurm, 0 holds the job and any other value releases it. */
+    /** As in Slurm, 0 holds the job and any other value releases it. */
     private BiConsumer<Job, UpdateJobRequest.Builder> priority(String key, String text) {
-        OptionalInt priority = SlurmPriority.parse(key, text, cluster.mode());
+        OptionalInt priority = SlurmPriority.parse(key, text);
         return (job, request) -> {
             priority.ifPresent(request::setPriority);
-            if (cluster.mode().hasPositivePriorities()) {
-                request.setHeld(priority.isEmpty());
-            }
+            request.setHeld(priority.isEmpty());
         };
     }
 

@@ -34,7 +34,7 @@ public final class LocalProcesses {
         }
 
         String step() {
-            return variables.containsKey("SURESTATE_STEP") ? variables.getOrDefault("SLURM_STEP_ID", "-") : "batch";
+            return variables.containsKey("SURESTATE_STEP") ? variables.getOrDefault("SLURM_STEPID", "-") : "batch";
         }
 
         boolean isOn(String node) {

@@ -4,7 +4,6 @@ import io.surestate.command.CliContext;
 import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.time.Duration;
@@ -30,7 +29,7 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
         context.caller().awaitTurn();
         try (Session session = connection.open()) {
             do {
-                if (hasTime(session)) {
+                if (hasTime()) {
                     context.out()
                             .println(TIME.format(context.time()
                                     .instant()
@@ -41,18 +40,12 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
         }
     }
 
-    private boolean hasTime(Session session) {
+    private boolean hasTime() {
         return !options.has(SharedOption.NOHEADER)
                 && !options.has(SharedOption.JSON)
                 && (options.has(SharedOption.ITERATE)
                         || options.has(SharedOption.VERBOSE)
-                        || hasLongFormatOfSlurm(session));
-    }
-
-    /** Returns whether {@code --long} is given and means what it does in Slurm. That option costs a request. */
-    public boolean hasLongFormatOfSlurm(Session session) {
-        return options.has(SharedOption.LONG)
-                && SlurmMode.of(session.status().getMeta()).hasLongFormatsOfSlurm();
+                        || options.has(SharedOption.LONG));
     }
 
     private boolean awaitNext(Duration interval) {

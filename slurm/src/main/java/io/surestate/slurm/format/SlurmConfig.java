@@ -5,7 +5,6 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,9 +22,7 @@ public final class SlurmConfig {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
         keys.put("ClusterName", ClusterName.of(meta, environment));
-        keys.put(
-                "DependencyParameters",
-                SlurmMode.of(meta).keepsUnsatisfiableJobPending() ? "(null)" : "kill_invalid_depend");
+        keys.put("DependencyParameters", "(null)");
         keys.put("EnforcePartLimits", "ANY");
         keys.put("InactiveLimit", "0 sec");
         keys.put("JobAcctGatherFrequency", AgentLimits.USAGE_SAMPLE_MILLIS / 1_000);

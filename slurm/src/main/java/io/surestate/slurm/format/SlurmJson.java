@@ -1,10 +1,12 @@
 package io.surestate.slurm.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -20,39 +22,19 @@ import java.util.stream.Stream;
 /** Builds one object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
 public final class SlurmJson {
     private static final ObjectMapper MAPPER = new ObjectMapper().disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
+
+    /** Slurm has no space before a colon. */
+    private static final ObjectWriter WRITER = MAPPER.writer(new DefaultPrettyPrinter(
+            Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)));
+
     private final ObjectNode root = MAPPER.createObjectNode();
 
-    /** Names the release of Slurm whose forms a document has, by which readers tell them apart. */
-    public enum Version {
-        V23_02("23", "2", "23.02.0", "v0.0.39"),
-        V24_11("24", "11", "24.11.0", "v0.0.42");
-
-        private final String major;
-        private final String minor;
-        private final String release;
-        private final String parser;
-
-        Version(String major, String minor, String release, String parser) {
-            this.major = major;
-            this.minor = minor;
-            this.release = release;
-            this.parser = parser;
-        }
-
-        public String release() {
-            return release;
-        }
-    }
-
-    public static void print(String command, String cluster, String key, Stream<SlurmJson> records, PrintStream out) {
-        print(command, cluster, Version.V24_11, key, records, out);
-    }
+    /** This is the release of Slurm whose forms the commands have. */
+    public static final String RELEASE = "24.11.0";
 
     /** Prints the whole document, whose records are under {@code key}. It holds one record at a time. */
-    public static void print(
-            String command, String cluster, Version version, String key, Stream<SlurmJson> records, PrintStream out) {
-        try (JsonGenerator json = MAPPER.writer(printer(command))
-                .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+    public static void print(String command, String cluster, String key, Stream<SlurmJson> records, PrintStream out) {
+        try (JsonGenerator json = WRITER.without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
                 .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
                 .createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
             json.writeStartObject();
@@ -62,7 +44,7 @@ public final class SlurmJson {
             }
             json.writeEndArray();
             for (Map.Entry<String, JsonNode> field :
-                    trailer(command, cluster, version).root.properties()) {
+                    trailer(command, cluster).root.properties()) {
                 json.writeFieldName(field.getKey());
                 json.writeTree(field.getValue());
             }
@@ -74,29 +56,24 @@ public final class SlurmJson {
         out.println();
     }
 
-    /** Slurm has no space before a colon. The documents of the other commands were released with one, and keep it. */
-    private static DefaultPrettyPrinter printer(String command) {
-        return new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                .withObjectFieldValueSpacing(
-                        command.equals("scontrol") ? Separators.Spacing.AFTER : Separators.Spacing.BOTH));
-    }
-
     /** Prints this object as the whole document. */
     public void print(String command, String cluster, PrintStream out) {
-        out.println(root.deepCopy()
-                .setAll(trailer(command, cluster, Version.V24_11).root)
-                .toPrettyString());
+        try {
+            out.println(WRITER.writeValueAsString(root.deepCopy().setAll(trailer(command, cluster).root)));
+        } catch (JsonProcessingException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
-    private static SlurmJson trailer(String command, String cluster, Version version) {
+    private static SlurmJson trailer(String command, String cluster) {
         return new SlurmJson()
                 .put("meta/command", List.of(command))
                 .put("meta/slurm/cluster", cluster)
-                .put("meta/slurm/version/major", version.major)
-                .put("meta/slurm/version/minor", version.minor)
+                .put("meta/slurm/version/major", "24")
+                .put("meta/slurm/version/minor", "11")
                 .put("meta/slurm/version/micro", "0")
-                .put("meta/slurm/release", version.release)
-                .put("meta/plugin/data_parser", "data_parser/" + version.parser)
+                .put("meta/slurm/release", RELEASE)
+                .put("meta/plugin/data_parser", "data_parser/v0.0.42")
                 .put("errors", List.of())
                 .put("warnings", List.of());
     }

@@ -6,8 +6,6 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Resources;
-import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -81,11 +79,6 @@ public record Tres(long millicores, long memoryBytes, Map<DeviceKind, Long> devi
                 + (nodes.isPresent() ? ",node=" + nodes.getAsLong() : "")
                 + (billed ? ",billing=" + cpus() : "")
                 + (devices.isEmpty() ? "" : "," + gres("gres/%s=%d"));
-    }
-
-    /** Returns the format of the memory of nodes and partitions. */
-    public static LongFunction<String> sizeOfNodes(SlurmMode mode) {
-        return mode.printsGresAsSlurm() ? SlurmText::size : bytes -> bytes / Values.MEBIBYTE + "M";
     }
 
     public long cpus() {

@@ -9,17 +9,15 @@ import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Defines the fields of sacct that follow from what a job lacks, and the forms that fields have in strict mode. */
+/** Defines the fields of sacct that follow from what a job lacks, and the forms that fields have in its table. */
 public final class AccountingColumns {
     private static final String NO_NODES = "None assigned";
     private static final String FREQUENCIES = "ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin";
     private static final String CPU_TIMES = "UserCPU SystemCPU";
-    private static final Set<String> ZERO_IF_UNPLACED = Set.of("TotalCPU", "ConsumedEnergy", "ConsumedEnergyRaw");
 
     private AccountingColumns() {}
 
@@ -66,16 +64,6 @@ public final class AccountingColumns {
                 default -> text;
             };
         });
-    }
-
-    /** Returns the same fields, with those empty that the first edition of strict mode does not fill. */
-    public static Columns<JobRecord> withoutUsage(Columns<JobRecord> columns) {
-        Columns<JobRecord> fewer =
-                columns.derive((column, row) -> ZERO_IF_UNPLACED.contains(column.name()) && row.isUnplaced()
-                        ? ""
-                        : column.value().apply(row));
-        fewer.add(String.join(" ", FREQUENCIES, CPU_TIMES, String.join(" ", TresUsage.FIELDS)), "", row -> "");
-        return fewer;
     }
 
     /** The cluster knows the canceller's principal, but a uid only of the job's owner. */

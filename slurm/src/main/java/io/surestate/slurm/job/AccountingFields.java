@@ -1,7 +1,6 @@
 package io.surestate.slurm.job;
 
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import java.util.List;
 import java.util.Locale;
@@ -12,20 +11,14 @@ import java.util.stream.Stream;
 public final class AccountingFields {
     /** These are empty on the line of a job, because they are not measured or cannot be set. */
     static final String EMPTY =
-            "AdminComment AveCPU AveCPUFreq AveDiskRead AveDiskWrite AvePages AveRSS AveVMSize Container "
-                    + "Layout MaxDiskRead MaxDiskReadNode MaxDiskReadTask MaxDiskWrite MaxDiskWriteNode MaxDiskWriteTask "
-                    + "MaxPages MaxPagesNode MaxPagesTask MaxRSSTask MaxVMSize MaxVMSizeNode MaxVMSizeTask MinCPU MinCPUNode "
-                    + "MinCPUTask SystemComment "
-                    + "TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMinNode "
-                    + "TRESUsageInMinTask TRESUsageOutAve TRESUsageOutMax TRESUsageOutMaxNode "
-                    + "TRESUsageOutMaxTask TRESUsageOutTot";
-
-    /** These are empty too. Only strict mode has them in {@code ALL}, where they would move the columns that scripts read. */
-    static final String EMPTY_IN_SLURMS_ALL =
-            "AssocID BlockID DBIndex Extra FailedNode Flags McsLabel QOSRAW QOSREQ ReservationId SLUID "
-                    + "SubmitLine TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask";
-
-    private static final String FILLED_IN_SLURMS_ALL = "Licenses StdIn WCKeyID";
+            "AdminComment AssocID AveCPU AveCPUFreq AveDiskRead AveDiskWrite AvePages AveRSS AveVMSize "
+                    + "BlockID Container DBIndex Extra FailedNode Flags Layout MaxDiskRead MaxDiskReadNode "
+                    + "MaxDiskReadTask MaxDiskWrite MaxDiskWriteNode MaxDiskWriteTask MaxPages MaxPagesNode "
+                    + "MaxPagesTask MaxRSSTask MaxVMSize MaxVMSizeNode MaxVMSizeTask McsLabel MinCPU MinCPUNode "
+                    + "MinCPUTask QOSRAW QOSREQ ReservationId SLUID SubmitLine SystemComment TRESUsageInMaxNode "
+                    + "TRESUsageInMaxTask TRESUsageInMinNode TRESUsageInMinTask TRESUsageOutAve TRESUsageOutMax "
+                    + "TRESUsageOutMaxNode TRESUsageOutMaxTask TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask"
+                    + " TRESUsageOutTot";
 
     /** These are the fields of Slurm's {@code --long}. */
     public static final String LONG =
@@ -37,25 +30,22 @@ public final class AccountingFields {
                     + "TRESUsageInMaxNode,TRESUsageInMaxTask,TRESUsageInMin,TRESUsageInMinNode,TRESUsageInMinTask,"
                     + "TRESUsageInTot,TRESUsageOutMax,TRESUsageOutMaxNode,TRESUsageOutMaxTask,TRESUsageOutAve,TRESUsageOutTot";
 
-    private static final String FILLED = "Account AllocCPUS AllocNodes AllocTRES Cluster Comment Constraints "
-            + "ConsumedEnergy ConsumedEnergyRaw CPUTime CPUTimeRAW DerivedExitCode Elapsed ElapsedRaw Eligible End "
-            + "ExitCode GID Group JobID JobIDRaw JobName MaxRSS MaxRSSNode NCPUS NNodes NodeList NTasks Partition "
-            + "Planned PlannedCPU PlannedCPURAW Priority QOS Reason ReqCPUS ReqMem ReqNodes ReqTRES Reservation "
-            + "Reserved Restarts ResvCPU ResvCPURAW Start State StdErr StdOut Submit SurestateName Suspended Timelimit "
-            + "TimelimitRaw TotalCPU "
-            + "TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot UID User WCKey WorkDir "
-            + "ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin SystemCPU UserCPU";
+    private static final String FILLED =
+            "Account AllocCPUS AllocNodes AllocTRES Cluster Comment Constraints ConsumedEnergy "
+                    + "ConsumedEnergyRaw CPUTime CPUTimeRAW DerivedExitCode Elapsed ElapsedRaw Eligible End ExitCode "
+                    + "GID Group JobID JobIDRaw JobName Licenses MaxRSS MaxRSSNode NCPUS NNodes NodeList NTasks "
+                    + "Partition Planned PlannedCPU PlannedCPURAW Priority QOS Reason ReqCPUFreq ReqCPUFreqGov "
+                    + "ReqCPUFreqMax ReqCPUFreqMin ReqCPUS ReqMem ReqNodes ReqTRES Reservation Reserved Restarts "
+                    + "ResvCPU ResvCPURAW Start State StdErr StdIn StdOut Submit SurestateName Suspended SystemCPU "
+                    + "Timelimit TimelimitRaw TotalCPU TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot UID"
+                    + " User UserCPU WCKey WCKeyID WorkDir";
 
     private static final int PER_LINE = 4;
 
     private AccountingFields() {}
 
     public static List<String> all() {
-        return sorted(FILLED, EMPTY, FILLED_IN_SLURMS_ALL, EMPTY_IN_SLURMS_ALL);
-    }
-
-    private static List<String> sorted(String... lists) {
-        return Stream.of(String.join(" ", lists).split(" ", -1))
+        return Stream.of((FILLED + " " + EMPTY).split(" ", -1))
                 .sorted(String.CASE_INSENSITIVE_ORDER)
                 .toList();
     }
@@ -72,24 +62,24 @@ public final class AccountingFields {
     }
 
     /** Replaces {@code ALL}, and completes a name that is shortened to the first one that begins so. */
-    public static String expand(String format, Columns<?> columns, SlurmMode mode) {
+    public static String expand(String format, Columns<?> columns) {
         return Values.list(format).stream()
                 .flatMap(item -> {
                     String name = item.replaceFirst("%.*", "");
                     String width = item.substring(name.length());
-                    return names(name, columns, mode).map(whole -> whole + width);
+                    return names(name, columns).map(whole -> whole + width);
                 })
                 .collect(Collectors.joining(","));
     }
 
-    private static Stream<String> names(String given, Columns<?> columns, SlurmMode mode) {
+    private static Stream<String> names(String given, Columns<?> columns) {
         if (given.equalsIgnoreCase("all")) {
-            return (mode.printsAccountingFieldsAsSlurm() ? all() : sorted(FILLED, EMPTY)).stream();
+            return all().stream();
         }
         if (given.isEmpty() || columns.has(given)) {
             return Stream.of(given);
         }
-        return Stream.of(Stream.concat(sorted(FILLED, EMPTY).stream(), all().stream())
+        return Stream.of(all().stream()
                 .filter(name -> name.regionMatches(true, 0, given, 0, given.length()))
                 .findFirst()
                 .orElse(given));

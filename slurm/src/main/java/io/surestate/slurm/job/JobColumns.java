@@ -35,7 +35,6 @@ import java.util.stream.Collectors;
 public final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
-    private final LegacyWaitReasons reasons = new LegacyWaitReasons();
     private final SlurmTimes times;
     private final LongSupplier now;
     private final LongFunction<String> size;
@@ -83,7 +82,7 @@ public final class JobColumns {
                 "T State JobState",
                 "STATE",
                 row -> row.state() == SlurmState.COMPLETING ? SlurmState.RUNNING : row.state());
-        columns.add(AccountingFields.EMPTY + " " + AccountingFields.EMPTY_IN_SLURMS_ALL, "", row -> "");
+        columns.add(AccountingFields.EMPTY, "", row -> "");
         AccountingColumns.addTo(columns);
         TresUsage.FIELDS.forEach(name -> columns.add(name, "", 14, row -> TresUsage.field(name, row.usageByTask())));
         columns.add("MaxRSSNode", "", row -> row.nodeOfMemoryPeak().orElse(""));
@@ -166,11 +165,11 @@ public final class JobColumns {
     private void status() {
         columns.add("T State JobState", "STATE", JobRecord::shownState);
         columns.add("t StateCompact", "ST", row -> row.shownState().code);
-        columns.add("r Reason", "REASON", row -> row.reason(reasons));
+        columns.add("r Reason", "REASON", JobRecord::reason);
         columns.add(
                 "R ReasonList",
                 "NODELIST(REASON)",
-                row -> row.nodes().isEmpty() ? "(" + row.reason(reasons) + ")" : HostRanges.of(row.nodes()));
+                row -> row.nodes().isEmpty() ? "(" + row.reason() + ")" : HostRanges.of(row.nodes()));
         columns.add("N NodeList", "NODELIST", 15, row -> HostRanges.of(row.nodes()));
         columns.add(
                 "B BatchHost",
@@ -308,8 +307,7 @@ public final class JobColumns {
     }
 
     private String tres(Tres amounts, JobRecord row) {
-        return amounts.text(
-                size, OptionalLong.of(row.nodeCount()), row.cluster().mode().printsGresAsSlurm());
+        return amounts.text(size, OptionalLong.of(row.nodeCount()), true);
     }
 
     private static String directory(JobRecord row) {
@@ -339,10 +337,9 @@ public final class JobColumns {
         if (kinds.isEmpty()) {
             return "N/A";
         }
-        String prefix = row.cluster().mode().printsGresAsSlurm() ? "gres/" : "gres:";
         Tres ofGroup = Tres.of(row.group().getResources());
         return kinds.stream()
-                .map(kind -> prefix + DeviceNames.of(kind) + ":" + ofGroup.count(kind))
+                .map(kind -> "gres/" + DeviceNames.of(kind) + ":" + ofGroup.count(kind))
                 .collect(Collectors.joining(","));
     }
 }

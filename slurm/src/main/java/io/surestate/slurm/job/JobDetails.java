@@ -10,7 +10,6 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.DeviceNames;
@@ -35,12 +34,10 @@ public final class JobDetails {
     private static final String NOT_SET = "N/A";
 
     private final Columns<JobRecord> columns;
-    private final SlurmMode mode;
     private final boolean perNode;
 
-    public JobDetails(SlurmOptions options, SlurmTimes times, long nowMillis, SlurmMode mode) {
+    public JobDetails(SlurmOptions options, SlurmTimes times, long nowMillis) {
         this.columns = JobColumns.ofAccounting(options, times, nowMillis);
-        this.mode = mode;
         this.perNode = options.has(ScontrolOption.DETAILS);
         addIdentity();
         addTimes(times);
@@ -50,7 +47,7 @@ public final class JobDetails {
     public List<String> lines(JobRecord row) {
         boolean throttled = row.job().getSpec().getArray().getMaxRunning() > 0;
         String array = row.index().isEmpty() ? "" : "ArrayJobId ArrayTaskId " + (throttled ? "ArrayTaskThrottle " : "");
-        boolean isComponent = mode.showsComponentsAndGres() && RequestColumns.isHeterogeneous(row);
+        boolean isComponent = RequestColumns.isHeterogeneous(row);
         Stream<String> before = Stream.of(
                 "JobId " + array + (isComponent ? "HetJobId HetJobOffset " : "") + "JobName",
                 "UserId GroupId SurestateName",
@@ -68,7 +65,7 @@ public final class JobDetails {
                 "TRES",
                 "NtasksPerN:B:S:C");
         Stream<String> after = Stream.of(
-                "MinCPUsNode " + memoryKeys(row) + " MinTmpDiskNode",
+                "MinCPUsNode " + memoryKey(row) + " MinTmpDiskNode",
                 "Features",
                 "OverSubscribe Contiguous Licenses",
                 "Command",
@@ -94,11 +91,8 @@ public final class JobDetails {
                         + SlurmText.duration(row.cluster().switchWaitMillis(spec)));
     }
 
-    private String memoryKeys(JobRecord row) {
-        if (option(row, JobOption.MEM_PER_CPU).isEmpty()) {
-            return "MinMemoryNode";
-        }
-        return mode.showsJobAsSlurm() ? "MinMemoryCPU" : "MinMemoryNode MinMemoryCPU";
+    private String memoryKey(JobRecord row) {
+        return option(row, JobOption.MEM_PER_CPU).isEmpty() ? "MinMemoryNode" : "MinMemoryCPU";
     }
 
     private void addIdentity() {
@@ -107,28 +101,20 @@ public final class JobDetails {
         columns.add("HetJobOffset", "", row -> row.component().orElse(0));
         columns.add(
                 "ArrayTaskThrottle", "", row -> row.job().getSpec().getArray().getMaxRunning());
-        if (mode.showsJobAsSlurm()) {
-            columns.add(
-                    "UserId",
-                    "",
-                    row -> row.user()
-                            + SubmitterIds.of(row.group())
-                                    .map(ids -> "(" + ids.uid() + ")")
-                                    .orElse(""));
-        }
+        columns.add(
+                "UserId",
+                "",
+                row -> row.user()
+                        + SubmitterIds.of(row.group())
+                                .map(ids -> "(" + ids.uid() + ")")
+                                .orElse(""));
         columns.add(
                 "GroupId",
                 "",
                 row -> SubmitterIds.of(row.group())
                         .map(ids -> Long.toString(ids.gid()))
                         .orElse(NOT_SET));
-        Function<JobRecord, Object> accounted = columns.get("JobState").value();
-        columns.add(
-                "JobState",
-                "",
-                row -> mode.showsJobAsSlurm() || row.shownState() == SlurmState.SPECIAL_EXIT
-                        ? row.shownState()
-                        : accounted.apply(row));
+        columns.add("JobState", "", JobRecord::shownState);
         columns.add(
                 "Requeue",
                 "",
@@ -183,10 +169,7 @@ public final class JobDetails {
         columns.add(
                 "MinMemoryNode",
                 "",
-                row -> size(row, JobOption.MEM)
-                        .filter(asked -> mode.showsJobAsSlurm())
-                        .map(Object.class::cast)
-                        .orElseGet(() -> allocated.apply(row)));
+                row -> size(row, JobOption.MEM).map(Object.class::cast).orElseGet(() -> allocated.apply(row)));
         columns.add("Contiguous", "", row -> option(row, JobOption.CONTIGUOUS).isPresent() ? 1 : 0);
     }
 
@@ -226,8 +209,7 @@ public final class JobDetails {
                         .add(held.getClaim()));
         return Stream.concat(
                 Stream.of("JOB_GRES="
-                                + SlurmText.orNull(devices(claims, row.cluster().hardware())))
-                        .filter(line -> mode.showsComponentsAndGres()),
+                        + SlurmText.orNull(devices(claims, row.cluster().hardware()))),
                 claims.entrySet().stream().map(node -> nodeLine(node.getKey(), node.getValue(), row)));
     }
 

@@ -40,8 +40,8 @@ public final class JobJson {
                 out);
     }
 
-    public static SlurmJson ofAccounting(JobRecord row, Columns<JobRecord> columns, SlurmJson.Version version) {
-        return new JobJson(row, columns).accounting(version);
+    public static SlurmJson ofAccounting(JobRecord row, Columns<JobRecord> columns) {
+        return new JobJson(row, columns).accounting();
     }
 
     private SlurmJson queue() {
@@ -111,10 +111,9 @@ public final class JobJson {
                 .objects("job_resources/nodes/allocation", nodes);
     }
 
-    private SlurmJson accounting(SlurmJson.Version version) {
+    private SlurmJson accounting() {
         array("array/job_id", "array/task_id", "array/task");
-        // Slurm made this state a list in 23.11, but TorchX reads it as a text.
-        return json.put("state/current", version == SlurmJson.Version.V23_02 ? text("State") : List.of(text("State")))
+        return json.put("state/current", List.of(text("State")))
                 .put("state/reason", text("Reason"))
                 .put("user", text("User"))
                 .put("comment/job", text("Comment"))

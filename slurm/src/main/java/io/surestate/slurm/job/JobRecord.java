@@ -4,6 +4,7 @@ import io.surestate.api.ClockSteps;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Terminations;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.EndCode;
@@ -140,7 +141,7 @@ public final class JobRecord {
     }
 
     int priority() {
-        return SlurmPriority.shown(job.getSpec(), cluster.mode());
+        return SlurmPriority.shown(job.getSpec());
     }
 
     /** As in Slurm, an element that has no job yet has the number of its array. */
@@ -191,8 +192,7 @@ public final class JobRecord {
     /** Returns this line with its start and end moved into a window. */
     public JobRecord truncated(TimeWindow window) {
         JobRecord line = new JobRecord(job, indices, cluster);
-        line.run = Optional.of(
-                cluster.mode().truncatesEveryJob() ? window.truncateAsSlurm(run()) : window.truncate(run()));
+        line.run = Optional.of(window.truncate(run()));
         return line;
     }
 
@@ -355,9 +355,12 @@ public final class JobRecord {
                 .sum();
     }
 
-    String reason(LegacyWaitReasons legacy) {
+    String reason() {
         if (state() == SlurmState.PENDING) {
-            return SlurmReasons.of(cluster.jobs().waitReason(job).orElseGet(() -> legacy.of(job, cluster)));
+            return SlurmReasons.of(cluster.jobs()
+                    .waitReason(job)
+                    .or(() -> WaitReasons.ofGate(job))
+                    .orElse(WaitReasons.NONE));
         }
         return SlurmReasons.of(termination());
     }

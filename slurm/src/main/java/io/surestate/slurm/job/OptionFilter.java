@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,7 +76,7 @@ public final class OptionFilter {
 
     private Optional<List<String>> owners() {
         if (options.has(SharedOption.ME.ifDeclared())) {
-            return cluster.myOwners();
+            return Optional.of(cluster.myOwners());
         }
         List<String> all = new ArrayList<>();
         for (String user : options.list(SharedOption.USER.ifDeclared())) {
@@ -153,19 +152,14 @@ public final class OptionFilter {
         return cluster.hardware().containsKey(host) ? Stream.of(host) : nodesByAddress.get(host).stream();
     }
 
-    /** Refuses the unknown nodes of {@code --nodelist}, or warns of them. It is not for sacct, whose jobs may have run on removed nodes. */
-    public void checkNodes(Consumer<String> warnings) {
-        List<String> unknown = hosts().stream()
+    /** Refuses the unknown nodes of {@code --nodelist}. It is not for sacct, whose jobs may have run on removed nodes. */
+    public void checkNodes() {
+        hosts().stream()
                 .filter(host -> nodesOf(host).findAny().isEmpty())
-                .toList();
-        if (unknown.isEmpty()) {
-            return;
-        }
-        String first = unknown.get(0);
-        String problem = "Invalid node name " + (first.matches("[\\w.:-]+") ? first : Names.shown(first));
-        if (cluster.mode().refusesUnknownNode()) {
-            throw CliException.refused("NOT_FOUND: " + problem);
-        }
-        warnings.accept(problem + (unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : "") + ", ignored");
+                .findFirst()
+                .ifPresent(host -> {
+                    throw CliException.refused(
+                            "NOT_FOUND: Invalid node name " + (host.matches("[\\w.:-]+") ? host : Names.shown(host)));
+                });
     }
 }

@@ -32,7 +32,7 @@ public final class RequestColumns {
     private RequestColumns() {}
 
     static void addTo(Columns<JobRecord> columns) {
-        // A client of 0.4.0 states no id.
+        // A job that was submitted through the API has no uid.
         columns.add(
                 "UserID",
                 "UID",
@@ -55,10 +55,10 @@ public final class RequestColumns {
                 row -> variable(row, "SLURM_CPUS_PER_TASK").orElse(row.job().getRedacted() ? NONE : "1"));
         fromVariable(columns, "AllocNodes", "ALLOC_NODES", "", "SLURM_SUBMIT_HOST");
         fromVariable(columns, "NTPerNode", "NTASKS_PER_NODE", "", "SLURM_NTASKS_PER_NODE");
-        fromVariable(columns, "cpus-per-tres", "CPUS_PER_TRES", "gres:gpu:", "SLURM_CPUS_PER_GPU");
-        fromVariable(columns, "mem-per-tres", "MEM_PER_TRES", "gres:gpu:", "SLURM_MEM_PER_GPU");
-        fromVariable(columns, "tres-per-job", "TRES_PER_JOB", "gres:gpu:", "SLURM_GPUS");
-        fromVariable(columns, "tres-per-task", "TRES_PER_TASK", "gres:gpu:", "SLURM_GPUS_PER_TASK");
+        fromVariable(columns, "cpus-per-tres", "CPUS_PER_TRES", "gres/gpu:", "SLURM_CPUS_PER_GPU");
+        fromVariable(columns, "mem-per-tres", "MEM_PER_TRES", "gres/gpu:", "SLURM_MEM_PER_GPU");
+        fromVariable(columns, "tres-per-job", "TRES_PER_JOB", "gres/gpu:", "SLURM_GPUS");
+        fromVariable(columns, "tres-per-task", "TRES_PER_TASK", "gres/gpu:", "SLURM_GPUS_PER_TASK");
         fromVariable(columns, "tres-bind", "TRES_BIND", "gpu:", "SLURM_GPU_BIND");
         columns.add("HetJobID", "HET_JOB_ID", row -> isHeterogeneous(row) ? row.arrayId() : NONE);
         columns.add("HetJobIDSet", "HET_JOB_ID_SET", row -> isHeterogeneous(row) ? row.arrayId() : NONE);

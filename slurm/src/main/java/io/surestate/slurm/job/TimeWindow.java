@@ -100,10 +100,10 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
     }
 
     /**
-     * Returns the part of a run that lies within, for {@code --truncate}. A run that starts later has no length. As in the sums of
+     * Returns the part of a run that lies within. A run that starts later has no length. As in the sums of
      * usage, the time of a run in which the clock was stepped counts backwards from its end.
      */
-    JobRun truncate(JobRun run) {
+    private JobRun within(JobRun run) {
         if (run.startMillis() == 0 || startMillis == NOW) {
             return run;
         }
@@ -117,9 +117,9 @@ public record TimeWindow(long startMillis, long endMillis, List<SlurmState> stat
         return run.withTimes(shownStart, end, run.clockStepMillis() == 0 ? 0 : countedFrom - shownStart);
     }
 
-    /** Truncates as Slurm does, which gives every run an end, and one that has not started a start at that end. */
-    JobRun truncateAsSlurm(JobRun run) {
-        JobRun part = truncate(run);
+    /** Follows {@code --truncate}, which gives every run an end, and one that has not started a start at that end. */
+    JobRun truncate(JobRun run) {
+        JobRun part = within(run);
         long last = endMillis == NOW ? nowMillis : Math.min(nowMillis, endMillis - REST_OF_SECOND);
         long end = part.endMillis() == 0 || part.endMillis() > endMillis ? last : part.endMillis();
         return part.withTimes(part.startMillis() == 0 ? end : part.startMillis(), end, part.clockStepMillis());

@@ -54,7 +54,7 @@ final class UserFilter {
         }
         Optional<List<String>> ofId =
                 Long.parseLong(user) == cluster.caller().account().uid()
-                        ? cluster.myOwners()
+                        ? Optional.of(cluster.myOwners())
                         : namesById.computeIfAbsent(user, this::lookUp).flatMap(cluster::ownersFor);
         return ofId.flatMap(named -> cluster.ownersFor(user)
                 .map(literal -> Stream.concat(named.stream(), literal.stream()).toList()));

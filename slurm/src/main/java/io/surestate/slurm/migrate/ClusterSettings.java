@@ -51,7 +51,6 @@ final class ClusterSettings {
                 .ifPresent(settings::setMinRunMillis);
         return settings.setHalfLifeMillis(halfLife)
                 .setUserFairShare(conf.weight("fairshare") > 0)
-                .setStrictSlurm(true)
                 .build();
     }
 

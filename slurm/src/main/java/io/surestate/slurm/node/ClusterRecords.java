@@ -13,7 +13,6 @@ import io.surestate.api.v1.Recurrence;
 import io.surestate.command.CliException;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
@@ -72,9 +71,8 @@ public final class ClusterRecords {
      *
      * @param named is empty for all partitions
      */
-    public static List<List<String>> partitions(
-            SlurmMode mode, Partitions partitions, List<NodeLists.Entry> nodes, String named) {
-        return partitions(partitions, nodes, named, (rules, inside) -> partition(mode, rules, inside));
+    public static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
+        return partitions(partitions, nodes, named, ClusterRecords::partition);
     }
 
     static <T> List<T> partitions(
@@ -107,7 +105,7 @@ public final class ClusterRecords {
         return records;
     }
 
-    private static List<String> partition(SlurmMode mode, JobClass rules, List<NodeLists.Entry> nodes) {
+    private static List<String> partition(JobClass rules, List<NodeLists.Entry> nodes) {
         Tres all = nodes.stream().map(NodeTres::configured).reduce(Tres.NONE, Tres::plus);
         int mostNodes = rules.getMaxJob().getNodes();
         long memoryPerCpu = rules.getDefaultMemoryPerCpuBytes() / Values.MEBIBYTE;
@@ -129,7 +127,7 @@ public final class ClusterRecords {
                         + (rules.getExclusive() ? "EXCLUSIVE" : "NO") + " OverTimeLimit=NONE",
                 "PriorityTier=" + rules.getPriority() + " PreemptMode="
                         + (rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF"),
-                "TRES=" + all.text(Tres.sizeOfNodes(mode), OptionalLong.of(nodes.size()), mode.printsGresAsSlurm()));
+                "TRES=" + all.text(SlurmText::size, OptionalLong.of(nodes.size()), true));
     }
 
     private static String access(JobClass rules) {

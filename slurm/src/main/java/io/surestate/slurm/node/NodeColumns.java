@@ -14,13 +14,11 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Values;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.TemporaryDisk;
 import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.DeviceNames;
 import io.surestate.slurm.format.SlurmText;
 import io.surestate.slurm.format.SlurmTimes;
-import io.surestate.slurm.format.Tres;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,9 +181,7 @@ public final class NodeColumns {
         columns.add(
                 "d Disk TmpDisk",
                 "TMP_DISK",
-                row -> row.facts().mode().reservesTemporaryDisk()
-                        ? TemporaryDisk.largestBytes(row.first().node().getSpec()) / Values.MEBIBYTE
-                        : 0);
+                row -> TemporaryDisk.largestBytes(row.first().node().getSpec()) / Values.MEBIBYTE);
         add("w Weight", "WEIGHT", entry -> 1);
         add(
                 "NodeHostName",
@@ -227,16 +223,13 @@ public final class NodeColumns {
     }
 
     private static String configuredTres(NodeRow row) {
-        SlurmMode mode = row.facts().mode();
-        return NodeTres.configured(row.first())
-                .text(Tres.sizeOfNodes(mode), OptionalLong.empty(), mode.printsGresAsSlurm());
+        return NodeTres.configured(row.first()).text(SlurmText::size, OptionalLong.empty(), true);
     }
 
     private static String allocatedTres(NodeRow row) {
         return row.first().usage().getAllocations() == 0
                 ? ""
-                : NodeTres.allocated(row.first())
-                        .text(Tres.sizeOfNodes(row.facts().mode()), OptionalLong.empty(), false);
+                : NodeTres.allocated(row.first()).text(SlurmText::size, OptionalLong.empty(), false);
     }
 
     private void status() {
@@ -290,16 +283,15 @@ public final class NodeColumns {
     }
 
     private static String freeMemory(NodeRow row) {
-        Optional<Long> bytes = row.facts().mode().measuresFreeMemory()
-                ? row.reading().map(HostReading::getMemoryFreeBytes)
-                : Optional.of(row.first().usage().getMemoryBytesFree());
-        return bytes.map(free -> Long.toString(free / Values.MEBIBYTE)).orElse("N/A");
+        return row.reading()
+                .map(host -> Long.toString(host.getMemoryFreeBytes() / Values.MEBIBYTE))
+                .orElse("N/A");
     }
 
     /** A node's usage does not tell its models apart, so only a node with one has it named. */
     private static String usedGres(NodeRow row) {
         String all = gres(row.first().node());
-        boolean named = all.matches("[^,]+:[0-9]+") && row.facts().mode().printsGresAsSlurm();
+        boolean named = all.matches("[^,]+:[0-9]+");
         NodeUsage usage = row.first().usage();
         if (named) {
             return all.replaceFirst("[0-9]+$", "") + (usage.getDevicesTotal() - usage.getDevicesFree());

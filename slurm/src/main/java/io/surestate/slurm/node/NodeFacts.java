@@ -17,7 +17,6 @@ import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.cluster.ShownDomains;
 import io.surestate.command.connect.Session;
 import io.surestate.slurm.ClusterName;
-import io.surestate.slurm.SlurmMode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +65,7 @@ public final class NodeFacts {
         return byNode;
     }
 
-    /** There are none if the servers are too old to have reservations, or the caller may not list them. */
+    /** There are none if the caller may not list them. */
     private static Set<String> reservedNodes(Session session, long nowMillis) {
         try {
             return session
@@ -77,8 +76,7 @@ public final class NodeFacts {
                     .flatMap(one -> one.getNodesList().stream())
                     .collect(Collectors.toSet());
         } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+            if (refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
                 return Set.of();
             }
             throw refused;
@@ -105,13 +103,9 @@ public final class NodeFacts {
                 && planned.get().contains(entry.node().getName());
     }
 
-    SlurmMode mode() {
-        return SlurmMode.of(meta.get());
-    }
-
     /** Returns the newest reading of a node that is ready, if its agent has sent one to this leader. */
     Optional<HostReading> reading(Node node) {
-        return node.getStatus().getState() == NodeState.NODE_STATE_READY && mode().showsHostReadings()
+        return node.getStatus().getState() == NodeState.NODE_STATE_READY
                 ? Optional.ofNullable(readings.get().get(node.getName()))
                 : Optional.empty();
     }

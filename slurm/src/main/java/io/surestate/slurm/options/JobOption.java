@@ -83,10 +83,8 @@ public final class JobOption {
     // These options decide when a job runs.
 
     public static final Option ACCOUNT = TABLE.value("account", "A").variable(COMMAND, NEW_JOB);
-    public static final Option PARTITION = TABLE.value("partition", "p")
-            .abbreviated("pa", SRUN)
-            .variable(COMMAND, NEW_JOB)
-            .components(INHERITED);
+    public static final Option PARTITION =
+            TABLE.value("partition", "p").variable(COMMAND, NEW_JOB).components(INHERITED);
     public static final Option QOS =
             TABLE.value("qos", "q").variable(COMMAND, NEW_JOB).components(INHERITED);
     public static final Option TIME = TABLE.value("time", "t")
@@ -94,13 +92,12 @@ public final class JobOption {
             .inHelp(SBATCH)
             .components(COMMON);
     public static final Option TIME_MIN = TABLE.value("time-min");
-    public static final Option BEGIN =
-            TABLE.value("begin", "b").abbreviated("be", SALLOC).inHelp(SBATCH).components(COMMON);
+    public static final Option BEGIN = TABLE.value("begin", "b").inHelp(SBATCH).components(COMMON);
     public static final Option DEADLINE = TABLE.value("deadline").components(COMMON);
     public static final Option DEPENDENCY =
             TABLE.value("dependency", "d").variable(NEW_JOB).inHelp(SBATCH).components(COMMON);
     public static final Option KILL_ON_INVALID_DEP =
-            TABLE.value("kill-on-invalid-dep").only(SBATCH, SALLOC).abbreviated("k", SALLOC);
+            TABLE.value("kill-on-invalid-dep").only(SBATCH, SALLOC);
     public static final Option ARRAY = TABLE.value("array", "a")
             .only(SBATCH)
             .variable("ARRAY_INX", COMMAND)
@@ -146,23 +143,16 @@ public final class JobOption {
             .components(INHERITED);
     public static final Option PROPAGATE =
             TABLE.optional("propagate").inHelp(SBATCH).components(INHERITED);
-    public static final Option IMAGE_PULL_SECRET =
-            TABLE.value("image-pull-secret").abbreviated("im", SALLOC);
+    public static final Option IMAGE_PULL_SECRET = TABLE.value("image-pull-secret");
     public static final Option MAIL_TYPE = TABLE.value("mail-type");
     public static final Option MAIL_USER = TABLE.value("mail-user");
 
     // These options say how a job stops and restarts.
 
-    public static final Option STOP_GRACE = TABLE.value("stop-grace")
-            .abbreviated("st", SRUN)
-            .variable(COMMAND)
-            .inHelp(SBATCH)
-            .components(COMMON);
-    public static final Option STALL_TIMEOUT = TABLE.value("stall-timeout")
-            .abbreviated("sta")
-            .variable(COMMAND)
-            .inHelp(SBATCH)
-            .components(COMMON);
+    public static final Option STOP_GRACE =
+            TABLE.value("stop-grace").variable(COMMAND).inHelp(SBATCH).components(COMMON);
+    public static final Option STALL_TIMEOUT =
+            TABLE.value("stall-timeout").variable(COMMAND).inHelp(SBATCH).components(COMMON);
     public static final Option STALL_PATTERN =
             TABLE.value("stall-pattern").variable(COMMAND).inHelp(SBATCH).components(COMMON);
     public static final Option DATA_SET =
@@ -197,7 +187,7 @@ public final class JobOption {
     public static final Option IGNORE_PBS =
             TABLE.flag("ignore-pbs").only(SBATCH).variable(COMMAND);
     public static final Option TEST_ONLY = TABLE.flag("test-only").inHelp(SBATCH);
-    public static final Option QUIET = TABLE.flag("quiet", "Q").abbreviated("qu", SRUN);
+    public static final Option QUIET = TABLE.flag("quiet", "Q");
     public static final Option VERBOSE = TABLE.counted("verbose", "v").variable("DEBUG", COMMAND, STEP);
     public static final Option NO_SHELL = TABLE.flag("no-shell").only(SALLOC).inHelp();
     public static final Option KILL_COMMAND =
@@ -218,15 +208,12 @@ public final class JobOption {
             TABLE.value("wait", "W").only(SRUN).variable(STEP).inHelp().components(COMMON);
     public static final Option RELATIVE =
             TABLE.value("relative", "r").only(SRUN).inHelp();
-    public static final Option DISTRIBUTION = TABLE.value("distribution", "m")
-            .abbreviated("di", SRUN)
-            .variable(COMMAND, STEP)
-            .inHelp(SRUN);
+    public static final Option DISTRIBUTION =
+            TABLE.value("distribution", "m").variable(COMMAND, STEP).inHelp(SRUN);
     public static final Option OVERCOMMIT =
             TABLE.flag("overcommit", "O").variable(COMMAND, STEP).inHelp(SRUN);
     public static final Option IMMEDIATE = TABLE.optional("immediate", "I")
             .only(SALLOC, SRUN)
-            .abbreviated("im", SRUN)
             .variable(COMMAND, STEP)
             .inHelp("--immediate", SALLOC)
             .inHelp(SRUN)
@@ -268,19 +255,14 @@ public final class JobOption {
             TABLE.value("container-workdir").variable(PYXIS).inHelp(SRUN).ofContainers();
     public static final Option CONTAINER_NAME =
             TABLE.value("container-name").variable(PYXIS).inHelp(SRUN).ofContainers();
-    public static final Option CONTAINER_ENV = TABLE.list("container-env")
-            .abbreviated("container-e")
-            .variable(PYXIS)
-            .inHelp(SRUN)
-            .ofContainers();
+    public static final Option CONTAINER_ENV =
+            TABLE.list("container-env").variable(PYXIS).inHelp(SRUN).ofContainers();
     public static final Option CONTAINER_SAVE =
             TABLE.value("container-save").variable(PYXIS).ofContainers();
     public static final Option CONTAINER_MOUNT_HOME =
             TABLE.flag("container-mount-home").variable(PYXIS).inHelp(SRUN).ofContainers();
-    public static final Option NO_CONTAINER_MOUNT_HOME = TABLE.flag("no-container-mount-home")
-            .abbreviated("no-c")
-            .excludes(CONTAINER_MOUNT_HOME)
-            .ofContainers();
+    public static final Option NO_CONTAINER_MOUNT_HOME =
+            TABLE.flag("no-container-mount-home").excludes(CONTAINER_MOUNT_HOME).ofContainers();
     public static final Option CONTAINER_WRITABLE =
             TABLE.flag("container-writable").variable(PYXIS).ofContainers();
     public static final Option CONTAINER_READONLY = TABLE.flag("container-readonly")
@@ -288,11 +270,8 @@ public final class JobOption {
             .inHelp(SRUN)
             .excludes(CONTAINER_WRITABLE)
             .ofContainers();
-    public static final Option CONTAINER_REMAP_ROOT = TABLE.flag("container-remap-root")
-            .abbreviated("container-r")
-            .variable(PYXIS)
-            .inHelp(SRUN)
-            .ofContainers();
+    public static final Option CONTAINER_REMAP_ROOT =
+            TABLE.flag("container-remap-root").variable(PYXIS).inHelp(SRUN).ofContainers();
     public static final Option NO_CONTAINER_REMAP_ROOT =
             TABLE.flag("no-container-remap-root").excludes(CONTAINER_REMAP_ROOT).ofContainers();
     public static final Option CONTAINER_ENTRYPOINT =
@@ -323,15 +302,13 @@ public final class JobOption {
     public static final Option NO_KILL =
             TABLE.optional("no-kill", "k").variable(COMMAND, NEW_JOB).ignored();
     public static final Option POWER =
-            TABLE.value("power").abbreviated("po").variable(COMMAND, NEW_JOB).ignored();
+            TABLE.value("power").variable(COMMAND, NEW_JOB).ignored();
     public static final Option PROFILE =
             TABLE.value("profile").variable(COMMAND, NEW_JOB).ignored();
     public static final Option RESERVATION =
             TABLE.value("reservation").variable(COMMAND, NEW_JOB).ignored();
-    public static final Option SPREAD_JOB = TABLE.flag("spread-job", "spread")
-            .abbreviated("sp")
-            .variable(COMMAND, NEW_JOB)
-            .ignored();
+    public static final Option SPREAD_JOB =
+            TABLE.flag("spread-job", "spread").variable(COMMAND, NEW_JOB).ignored();
     public static final Option THREAD_SPEC =
             TABLE.value("thread-spec").variable(COMMAND, NEW_JOB).ignored();
     public static final Option THREADS_PER_CORE =
@@ -372,7 +349,7 @@ public final class JobOption {
     public static final Option EXTRA = TABLE.value("extra").ignored();
     public static final Option OOM_KILL_STEP = TABLE.optional("oom-kill-step").ignored();
     public static final Option STEPMGR =
-            TABLE.flag("stepmgr").only(SBATCH, SALLOC).abbreviated("st", SBATCH).ignored();
+            TABLE.flag("stepmgr").only(SBATCH, SALLOC).ignored();
     public static final Option CPU_BIND =
             TABLE.value("cpu-bind", "cpu_bind").only(SRUN).variable(STEP).ignored();
     public static final Option ACCEL_BIND = TABLE.value("accel-bind").only(SRUN).ignored();
@@ -419,8 +396,6 @@ public final class JobOption {
     /** The step is that of a job that srun has submitted itself. */
     public static final Option OWN_JOB =
             TABLE.flag("surestate-own-job").only(SRUN).hidden();
-    /** srun serves as the step relay of its job. */
-    public static final Option RELAY = TABLE.flag("surestate-relay").only(SRUN).hidden();
     /** srun sends the script's standard input. */
     public static final Option STREAMED_INPUT = TABLE.internal("streamed-input").only(SRUN);
     /** The job's script only starts the step of the srun that has submitted it. */

@@ -19,7 +19,6 @@ public final class Option implements OptionKey {
     private final List<String> spellings;
     private final List<Variable> variables = new ArrayList<>();
     private final List<Option> alternatives = new ArrayList<>();
-    private final Map<CommandName, String> abbreviations = new EnumMap<>(CommandName.class);
     private final Map<CommandName, String> help = new EnumMap<>(CommandName.class);
     private List<CommandName> commands;
     private Optional<SharedOption> shared = Optional.empty();
@@ -71,18 +70,8 @@ public final class Option implements OptionKey {
 
     /** Does the same with this text. */
     Option inHelp(String text, CommandName... some) {
-        orAll(some).forEach(command -> help.put(command, text));
+        (some.length == 0 ? commands : List.of(some)).forEach(command -> help.put(command, text));
         return this;
-    }
-
-    /** Keeps a released abbreviation, and the longer ones, in these commands or else in all, although other options begin alike. */
-    Option abbreviated(String shortest, CommandName... some) {
-        orAll(some).forEach(command -> abbreviations.put(command, "--" + shortest));
-        return this;
-    }
-
-    private List<CommandName> orAll(CommandName... some) {
-        return some.length == 0 ? commands : List.of(some);
     }
 
     /** Makes this option replace each of the others, and each of them this one. */
@@ -195,11 +184,6 @@ public final class Option implements OptionKey {
 
     Optional<String> helpIn(CommandName command) {
         return Optional.ofNullable(help.get(command));
-    }
-
-    boolean keepsAbbreviation(String typed, CommandName command) {
-        String shortest = abbreviations.get(command);
-        return shortest != null && typed.startsWith(shortest) && ("--" + name).startsWith(typed);
     }
 
     Stream<String> variables(VariableScope scope, CommandName command) {

@@ -190,12 +190,6 @@ public final class OptionSyntax {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        Optional<Option> kept = matches.stream()
-                .filter(match -> match.keepsAbbreviation(typed, command))
-                .findFirst();
-        if (kept.isPresent()) {
-            return kept.get();
-        }
         List<String> usable = matches.stream()
                 .filter(match -> !match.isRefused())
                 .map(match -> "--" + match)

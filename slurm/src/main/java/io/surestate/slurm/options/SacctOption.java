@@ -7,11 +7,9 @@ import static io.surestate.slurm.options.VariableScope.DEFAULT_FORMAT;
 public final class SacctOption {
     private static final OptionTable TABLE = new OptionTable(SACCT);
 
-    public static final Option JOBS = TABLE.list("jobs", "j").abbreviated("j").inHelp();
-    public static final Option USER = TABLE.list("user", "uid", "u")
-            .sharedAs(SharedOption.USER)
-            .abbreviated("u")
-            .inHelp();
+    public static final Option JOBS = TABLE.list("jobs", "j").inHelp();
+    public static final Option USER =
+            TABLE.list("user", "uid", "u").sharedAs(SharedOption.USER).inHelp();
     public static final Option ALLUSERS = TABLE.flag("allusers", "a").inHelp().excludes(USER);
     public static final Option NAME =
             TABLE.list("name").sharedAs(SharedOption.NAME).inHelp();
@@ -37,10 +35,9 @@ public final class SacctOption {
     public static final Option TRUNCATE = TABLE.flag("truncate", "T").inHelp();
     public static final Option DUPLICATES = TABLE.flag("duplicates", "D").inHelp();
     public static final Option ALLOCATIONS = TABLE.flag("allocations", "X").inHelp();
-    public static final Option STEPS = TABLE.flag("steps").inHelp();
     public static final Option NOHEADER =
             TABLE.flag("noheader", "n").sharedAs(SharedOption.NOHEADER).inHelp();
-    public static final Option BRIEF = TABLE.flag("brief", "b").abbreviated("b").inHelp();
+    public static final Option BRIEF = TABLE.flag("brief", "b").inHelp();
     public static final Option LONG = TABLE.flag("long", "l").inHelp();
     public static final Option PARSABLE =
             TABLE.flag("parsable", "p").sharedAs(SharedOption.PARSABLE).inHelp();
@@ -59,7 +56,7 @@ public final class SacctOption {
     public static final Option BATCH_SCRIPT = TABLE.flag("batch-script", "B").inHelp();
     public static final Option JSON = TABLE.flag("json").inHelp();
     public static final Option ALLCLUSTERS = TABLE.flag("allclusters", "L");
-    public static final Option CLUSTERS = TABLE.value("clusters", "M").abbreviated("c");
+    public static final Option CLUSTERS = TABLE.value("clusters", "M");
     public static final Option LOCAL = TABLE.flag("local");
     public static final Option NOCONVERT = TABLE.flag("noconvert").sharedAs(SharedOption.NOCONVERT);
 

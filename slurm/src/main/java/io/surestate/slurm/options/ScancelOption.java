@@ -38,13 +38,13 @@ public final class ScancelOption {
             TABLE.flag("interactive", "i").variable(TRUE_OR_FALSE).inHelp();
     public static final Option VERBOSE =
             TABLE.flag("verbose", "v").variable(TRUE_OR_FALSE).inHelp();
-    public static final Option QUIET = TABLE.flag("quiet", "Q").abbreviated("q").inHelp();
+    public static final Option QUIET = TABLE.flag("quiet", "Q").inHelp();
     public static final Option SIGNAL = TABLE.value("signal", "s").inHelp();
     public static final Option BATCH =
             TABLE.flag("batch", "b").variable(TRUE_OR_FALSE).inHelp();
     public static final Option FULL =
             TABLE.flag("full", "f").variable(TRUE_OR_FALSE).inHelp();
-    public static final Option CLUSTERS = TABLE.value("clusters", "M").abbreviated("c");
+    public static final Option CLUSTERS = TABLE.value("clusters", "M");
     public static final Option CTLD = TABLE.flag("ctld");
 
     /** scancel sets this option, because it tests each element of an array. */

@@ -8,8 +8,7 @@ import static io.surestate.slurm.options.VariableScope.DEFAULT_FORMAT;
 public final class SqueueOption {
     private static final OptionTable TABLE = new OptionTable(SQUEUE);
 
-    public static final Option JOBS =
-            TABLE.optional("jobs", "j").abbreviated("j").inHelp();
+    public static final Option JOBS = TABLE.optional("jobs", "j").inHelp();
     public static final Option USER = TABLE.value("user", "users", "u")
             .sharedAs(SharedOption.USER)
             .variable("USERS", COMMAND)

@@ -68,17 +68,6 @@ record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions con
                 }
                 announced = true;
             } else {
-                if (code == StepProtocol.NOT_FOUND) {
-                    context.err()
-                            .println("srun: error: " + node.name()
-                                    + ": steps in containers need an agent of version 0.4.0 or newer");
-                }
-                if (code == 0 && container.saves() && !printed.toString(UTF_8).equals(StepProtocol.WILL_SAVE)) {
-                    context.err()
-                            .println("srun: error: " + node.name()
-                                    + ": --container-save needs an agent of version 0.5.0 or newer");
-                    return false;
-                }
                 return code == 0;
             }
         }

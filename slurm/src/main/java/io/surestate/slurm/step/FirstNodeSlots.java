@@ -3,7 +3,6 @@ package io.surestate.slurm.step;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.OwnerProtocol;
-import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.v1.ExecStart;
@@ -16,7 +15,6 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.exec.ExecResult;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,22 +30,15 @@ record FirstNodeSlots(
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final int SILENT_POLLS = 5;
 
-    /** Agents up to 0.6.0, which own no steps, answer the mode with this exit code or with no output. */
-    private static final int UNKNOWN_MODE = 2;
-
     @Override
     public Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException {
         context.caller().attach();
-        Instant since = context.time().instant();
         StepDemand delegated = new StepDemand(
                 false,
                 demand.leastNumber(),
                 demand.parts(),
                 Optional.of(new NodeSlots(here.index(), here.group(), here.task(), 0, List.of())));
         String answer = await(srun.askOwner(OwnerProtocol.PROBE) + " " + Slots.request(delegated, seconds));
-        if (answer.isEmpty()) {
-            return new OwnedSlots(srun).take(demand, seconds);
-        }
         Optional<StepGrant> granted = Slots.grant(answer);
         if (granted.isEmpty()) {
             return granted;
@@ -58,25 +49,9 @@ record FirstNodeSlots(
                 nodes.stream()
                         .map(node -> new StepDemand.Nodes(node.node(), 1, node.group(), node.task(), 0, 0))
                         .toList());
-        Optional<StepGrant> numbered = new OwnedSlots(srun)
+        return Slots.ofThisNode(srun)
                 .take(new StepDemand(true, demand.leastNumber(), List.of(same)), seconds)
-                .map(own -> new StepGrant(
-                        own.number(), nodes, own.unfinished(), granted.get().locks()));
-        return awaitLocks(granted.get().locks(), since, seconds) ? numbered : Optional.empty();
-    }
-
-    /** The first node's agent cannot see what an srun up to 0.6.0 has locked on this node, so the step waits for that here. */
-    private boolean awaitLocks(List<SlotRange> locks, Instant since, Optional<Integer> seconds) throws IOException {
-        for (int polls = 0; !srun.lockSlots(locks); polls++) {
-            if (Duration.between(since, context.time().instant()).toSeconds() >= seconds.orElse(Integer.MAX_VALUE)) {
-                return false;
-            }
-            if (polls == SILENT_POLLS) {
-                context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
-            }
-            context.pause().sleep(POLL_INTERVAL);
-        }
-        return true;
+                .map(own -> new StepGrant(own.number(), nodes, own.unfinished()));
     }
 
     private String await(String request) {
@@ -101,9 +76,7 @@ record FirstNodeSlots(
     private static String ask(Session session, ExecStart start) {
         try (ExecCall call = session.exec(start)) {
             ExecResult result = ExecResult.await(call);
-            return result.exitCode() == 0 || result.exitCode() == UNKNOWN_MODE
-                    ? result.output().toStringUtf8().strip()
-                    : OwnerProtocol.QUEUED;
+            return result.exitCode() == 0 ? result.output().toStringUtf8().strip() : OwnerProtocol.QUEUED;
         } catch (SurestateException broken) {
             if (!broken.detail().getRetryable()) {
                 throw broken;

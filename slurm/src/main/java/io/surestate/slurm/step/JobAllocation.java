@@ -8,7 +8,6 @@ import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.TaskCounts;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
@@ -131,11 +130,6 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         return environment.getOrDefault(name, "");
     }
 
-    /** Returns the mode in which the job was submitted. */
-    SlurmMode mode() {
-        return SlurmMode.ofJob(environment);
-    }
-
     public boolean hasId(String id) {
         return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
     }
@@ -157,11 +151,12 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 .build();
     }
 
-    /** Returns a step's {@code SURESTATE_STEP}. If no agent owns the step, that also names its directory on each node. */
+    /** Returns a step's {@code SURESTATE_STEP}. */
     String stepId(int number) {
         return variable("SURESTATE_GROUP") + "." + variable("SURESTATE_INDEX") + "." + number;
     }
 
+    /** Returns the id that names the directory of a step on each node. */
     String ownedStepId(int number) {
         return OwnerProtocol.stepId(variable("SURESTATE_GROUP"), variable("SURESTATE_INDEX"), number);
     }

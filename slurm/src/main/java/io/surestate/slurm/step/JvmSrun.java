@@ -1,8 +1,6 @@
 package io.surestate.slurm.step;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.api.step.OwnerProtocol;
-import io.surestate.api.step.SlotRange;
 import io.surestate.command.CliContext;
 import io.surestate.command.SrunProcess;
 import java.io.BufferedReader;
@@ -16,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +30,6 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
 
     private String ticket;
     private Optional<FileChannel> lock = Optional.empty();
-    private Optional<FileChannel> slots = Optional.empty();
-
-    /** Says that the agent has been replaced by one up to 0.6.0, which owns no steps. */
-    static final class OwnerGoneException extends IOException {
-        private static final long serialVersionUID = 1;
-    }
 
     JvmSrun(CliContext context, JobAllocation job) {
         context.caller().requireOwnProcess();
@@ -61,25 +52,10 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
                 }
                 answers.lines().takeWhile(message -> !message.isEmpty()).forEach(context.err()::println);
             } catch (IOException | UncheckedIOException agentRestarts) {
-                if (hasOlderAgent()) {
-                    throw new OwnerGoneException();
-                }
                 context.pause().sleep(RETRY_INTERVAL);
             }
         }
-        throw hasOlderAgent() ? new OwnerGoneException() : new IOException("the job has ended");
-    }
-
-    /** Such an agent touches its own srun when it starts, whereas a later one binds the socket anew. {@code ssctl-srun.pl} does the same test. */
-    private boolean hasOlderAgent() {
-        try {
-            FileTime touched = (FileTime)
-                    Files.getAttribute(work.resolve("../../../lib/slurm/srun").normalize(), "unix:ctime");
-            return touched.toMillis()
-                    > work.resolve(OwnerProtocol.SOCKET).toFile().lastModified();
-        } catch (IOException absent) {
-            return false;
-        }
+        throw new IOException("the job has ended");
     }
 
     /** A thin client that has become this JVM has the lock of its ticket already. */
@@ -91,19 +67,6 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
             ticket = Long.toString(chosen);
         }
         return ticket;
-    }
-
-    @Override
-    public boolean lockSlots(List<SlotRange> ranges) throws IOException {
-        FileChannel file = FileChannel.open(work.resolve(StepProtocol.SHARED_SLOTS_FILE));
-        slots = Optional.of(file);
-        for (SlotRange range : ranges) {
-            if (file.tryLock(range.start(), range.size(), true) == null) {
-                file.close();
-                return false;
-            }
-        }
-        return true;
     }
 
     @Override
@@ -133,16 +96,12 @@ final class JvmSrun implements SrunProcess, AutoCloseable {
             throws IOException {
         ProcessBuilder child = new ProcessBuilder(command).inheritIO();
         child.environment().putAll(variables);
-        child.environment().remove(StepProtocol.WAITED_VARIABLE);
         child.environment().remove(OwnerProtocol.TICKET_VARIABLE);
         return child.start().onExit().thenApply(Process::exitValue);
     }
 
     @Override
     public void close() throws IOException {
-        if (slots.isPresent()) {
-            slots.get().close();
-        }
         if (lock.isPresent()) {
             lock.get().close();
         }

@@ -21,6 +21,11 @@ final class OpenMpiDetection {
     /** An indented import may never run. */
     private static final Pattern MPI4PY = Pattern.compile("(?m)(^|; *)(from|import) mpi4py\\b");
 
+    /** This finds a module that a script loads, and a program among the arguments of another. */
+    private static final Pattern OPEN_MPI_IN_WRAPPER = Pattern.compile("(?i)open-?mpi|hpc-?x|" + OPEN_MPI.pattern());
+
+    private static final Pattern STEP_ID = Pattern.compile("SLURM_STEP_ID");
+
     private final CommandFiles files;
 
     OpenMpiDetection(CommandFiles files) {
@@ -97,10 +102,19 @@ final class OpenMpiDetection {
                 .toList();
     }
 
-    /** Returns whether the program is linked against Open MPI or imports mpi4py. */
-    boolean mayBeUsedBy(List<String> command) {
+    /**
+     * Returns the fields that take {@code SLURM_STEP_ID} from a task that runs alone and may use Open MPI 4, which would conclude from that
+     * variable that it has a launcher, and abort. Behind a wrapper, only the node can tell, by looking for Open MPI 4's daemon.
+     */
+    List<String> fieldsToRunAlone(List<String> command) {
         Optional<Path> program = files.find(command.get(0));
-        return namesOpenMpi(program) || usesMpi4py(program, command);
+        if (namesOpenMpi(program) || usesMpi4py(program, command)) {
+            return List.of("no-step-id 1");
+        }
+        if ((command.size() == 1 && command.get(0).matches("(.*/)?(print)?env")) || files.mention(command, STEP_ID)) {
+            return List.of();
+        }
+        return List.of(files.mention(command, OPEN_MPI_IN_WRAPPER) ? "no-step-id 1" : "no-step-id-beside orted");
     }
 
     private boolean namesOpenMpi(Optional<Path> program) {

@@ -6,13 +6,13 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.step.NodeSlots;
 import io.surestate.api.step.StepGrant;
-import io.surestate.api.step.StepVariable;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.SrunProcess;
 import io.surestate.command.StandardInput;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.batch.ContainerOptions;
+import io.surestate.slurm.batch.ExportedEnvironment;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.IOException;
@@ -35,7 +35,6 @@ final class PlannedStep {
     private final SlurmOptions options;
     private final List<StepPart> parts;
     private final StepGrant grant;
-    private final String id;
     private final SrunProcess srun;
     private final List<Slots.Share> shares = new ArrayList<>();
     private final List<Integer> partOfNode = new ArrayList<>();
@@ -47,14 +46,12 @@ final class PlannedStep {
             SlurmOptions options,
             List<StepPart> parts,
             StepGrant grant,
-            String id,
             SrunProcess srun) {
         this.context = context;
         this.job = job;
         this.options = options;
         this.parts = parts;
         this.grant = grant;
-        this.id = id;
         this.srun = srun;
         for (int part = 0; part < parts.size(); part++) {
             StepRequest request = parts.get(part).request();
@@ -99,7 +96,7 @@ final class PlannedStep {
 
     /** Names its directory on each node. */
     String id() {
-        return id;
+        return job.ownedStepId(number());
     }
 
     String slurmId() {
@@ -123,7 +120,7 @@ final class PlannedStep {
         return shares.size() == 1 && shares.get(0).tasks() == 1;
     }
 
-    boolean isLocal() {
+    private boolean isLocal() {
         return shares.size() == 1 && job.isLocal(shares.get(0).host());
     }
 
@@ -209,11 +206,10 @@ final class PlannedStep {
                         streamed,
                         pmi.map(exchange -> exchange.fields(node, part, job.variable("SLURMD_NODENAME")))
                                 .orElse(List.of()));
-        String visibleId = job.stepId(number());
-        return visibleId.equals(id)
-                ? plan
-                : StepPlan.encode(List.of("variable " + StepVariable.ENCODED_NAME + "=" + visibleId))
-                        .concat(plan);
+        // A node sets this variable to the name of the step's directory, unless the plan has it encoded.
+        String variable = ExportedEnvironment.encodedName("SURESTATE_STEP");
+        return StepPlan.encode(List.of("variable " + variable + "=" + job.stepId(number())))
+                .concat(plan);
     }
 
     /** Returns the field that lets a node delete the files of all other earlier steps. */
@@ -230,7 +226,7 @@ final class PlannedStep {
     }
 
     List<String> command(String mode) {
-        return List.of(program().toString(), mode, id);
+        return List.of(program().toString(), mode, id());
     }
 
     /** Returns those of the job's variables that its supervisor needs, and that the caller of srun has unset. */

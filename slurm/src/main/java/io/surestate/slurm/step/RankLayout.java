@@ -31,7 +31,7 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
             return ofHostList(options, candidates);
         }
         Optional<Integer> requested = options.get(
-                        JobOption.NODES, (option, text) -> nodes(option, text, candidates.size(), job))
+                        JobOption.NODES, (option, text) -> nodes(option, text, candidates.size()))
                 .or(() -> changedByScript(job, job.hosts().size(), "SLURM_JOB_NUM_NODES", "SLURM_NNODES"));
         int available = requested.orElse(candidates.size());
         if (available == 0 || available > candidates.size()) {
@@ -65,20 +65,17 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
         return new RankLayout(candidates, distribution.ranks(counts));
     }
 
-    /** Returns the number of nodes. Of a range it takes the fewest or, in strict Slurm mode, as many as the step can use. */
-    private static int nodes(String option, String text, int candidates, JobAllocation job) {
+    /** Returns the number of nodes. Of a range it takes as many as the step can use. */
+    private static int nodes(String option, String text, int candidates) {
         String[] ends = text.split("-(?=[0-9]+$)", 2);
         int least = Values.count(option, ends[0], 1);
-        return job.mode().takesMostNodesOfRange()
-                ? Math.max(least, Math.min(candidates, Values.count(option, ends[ends.length - 1], least)))
-                : least;
+        return Math.max(least, Math.min(candidates, Values.count(option, ends[ends.length - 1], least)));
     }
 
     /** Returns the number of the job's tasks on these nodes, unless the script has set another number. */
     private static int usualTasks(SlurmOptions options, JobAllocation job, List<JobAllocation.Host> hosts) {
         Optional<Integer> fillingCpus = options.count(JobOption.CPUS_PER_TASK)
-                .filter(cpus -> job.mode().fillsCpusWithTasks()
-                        && job.variable("SLURM_NTASKS").isEmpty())
+                .filter(cpus -> job.variable("SLURM_NTASKS").isEmpty())
                 .map(cpus -> hosts.stream()
                         .mapToInt(host -> Math.max(1, host.cpus() / cpus))
                         .sum());

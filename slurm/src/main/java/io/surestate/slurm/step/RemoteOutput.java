@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Prints the output of a step's tasks on one other node, once and in whole lines, over any number of streams. The node sends numbered
- * chunks, and keeps each until it is acknowledged. A node of 0.6.0 or older sends plain output instead. Not thread-safe.
+ * chunks, and keeps each until it is acknowledged. The output of any other command is plain. Not thread-safe.
  */
 final class RemoteOutput {
     private static final ByteString MARKER = ByteString.copyFromUtf8("\0" + StepProtocol.CHUNKS_MARKER + "\0");

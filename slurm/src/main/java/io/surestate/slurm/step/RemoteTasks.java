@@ -164,7 +164,8 @@ final class RemoteTasks {
                 .build();
         String failure;
         try (ExecCall call = session.exec(start)) {
-            failure = copyOutput(call, context.out()) == 0 ? "" : "expected: an agent of version 0.5.0 or newer";
+            int code = copyOutput(call, context.out());
+            failure = code == 0 ? "" : "exit code " + code;
         } catch (SurestateException refused) {
             failure = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE
                     ? ""

@@ -4,6 +4,7 @@ import io.surestate.api.step.OwnerProtocol;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.step.WordReader;
+import io.surestate.command.SrunProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,9 @@ interface Slots {
     /** Waits for all that the step needs. Returns empty once it has waited for so many seconds. */
     Optional<StepGrant> take(StepDemand demand, Optional<Integer> seconds) throws IOException;
 
-    /** Returns whether an agent numbers the step, and ends it if srun dies. */
-    default boolean haveOwner() {
-        return true;
+    /** Takes slots from this node's agent. */
+    static Slots ofThisNode(SrunProcess srun) {
+        return (demand, seconds) -> grant(srun.askOwner(request(demand, seconds)));
     }
 
     static String request(StepDemand demand, Optional<Integer> seconds) {

@@ -3,7 +3,6 @@ package io.surestate.slurm.step;
 import io.surestate.api.Signals;
 import io.surestate.api.StepProtocol;
 import io.surestate.command.CliContext;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.util.List;
@@ -38,22 +37,14 @@ public final class SrunSignals {
         this.stop = stop;
     }
 
-    /** By default, SIGINT keeps its effect of ending srun and so the step. */
-    public void trap(SlurmMode mode) {
-        boolean interrupts = trapsInterrupt(options, mode);
-        context.caller().trapSignals(interrupts ? List.of("USR1", "USR2", "INT") : List.of("USR1", "USR2"), name -> {
+    public void trap() {
+        context.caller().trapSignals(List.of("USR1", "USR2", "INT"), name -> {
             if (name.equals("INT")) {
                 interrupt();
             } else {
                 Signals.number(name).ifPresent(forward::accept);
             }
         });
-    }
-
-    private static boolean trapsInterrupt(SlurmOptions options, SlurmMode mode) {
-        return mode.needsSecondInterrupt()
-                || options.has(JobOption.DISABLE_STATUS)
-                || options.has(JobOption.QUIT_ON_INTERRUPT);
     }
 
     /** Describes what follows from a SIGINT. */
@@ -73,10 +64,9 @@ public final class SrunSignals {
         }
     }
 
-    /** Returns the reactions to a first and to a repeated SIGINT as fields of a plan, or none if it simply ends the step. */
-    static List<String> fields(SlurmOptions options, SlurmMode mode, String step, boolean oneTask) {
+    /** Returns the reactions to a first and to a repeated SIGINT as fields of a plan. */
+    static List<String> fields(SlurmOptions options, String step, boolean oneTask) {
         return Stream.of(false, true)
-                .filter(any -> trapsInterrupt(options, mode))
                 .map(repeated -> Reaction.to(repeated, options, step, oneTask ? " task 0" : ""))
                 .map(reaction -> "interrupt " + (reaction.forwards() ? 1 : 0) + " " + (reaction.ends() ? 1 : 0) + " "
                         + reaction.message())

@@ -79,65 +79,46 @@ public final class Step {
         }
         try {
             Optional<SrunProcess.ThinClient> thin = context.caller().thinSrun();
-            return thin.isPresent()
-                    ? start(parts, thin.get(), ownedSlots(components, thin.get()))
-                    : startInThisProcess(components, parts);
+            if (thin.isPresent()) {
+                return start(components, parts, thin.get());
+            }
+            try (JvmSrun srun = new JvmSrun(context, job)) {
+                return start(components, parts, srun);
+            }
         } catch (IOException | UncheckedIOException failed) {
             throw CliException.refused("srun: " + failed.getMessage());
         }
     }
 
-    private int startInThisProcess(JobComponents components, List<StepPart> parts) throws IOException {
-        try (JvmSrun srun = new JvmSrun(context, job)) {
-            try {
-                if (!LockedSlots.areUsedBy(job)) {
-                    return start(parts, srun, ownedSlots(components, srun));
-                }
-            } catch (JvmSrun.OwnerGoneException downgraded) {
-                // The step has not started, and takes its slots as the sruns of that agent do.
-            }
-            try (LockedSlots slots = new LockedSlots(context, job)) {
-                return start(parts, srun, slots);
-            }
-        }
-    }
-
-    private int start(List<StepPart> parts, SrunProcess srun, Slots slots) throws IOException {
+    private int start(JobComponents components, List<StepPart> parts, SrunProcess srun) throws IOException {
         StepProgress progress = new StepProgress(context, srun);
         Optional<StepGrant> grant =
                 progress.recall(StepProgress.Fact.GRANT).map(kept -> StepGrant.read(new WordReader(kept)));
         if (grant.isEmpty()) {
-            grant = slots.take(
-                    demand(parts), options.get(JobOption.IMMEDIATE).map(seconds -> Integer.valueOf("0" + seconds)));
+            grant = slots(components, srun)
+                    .take(
+                            demand(parts),
+                            options.get(JobOption.IMMEDIATE).map(seconds -> Integer.valueOf("0" + seconds)));
         }
         if (grant.isEmpty()) {
             return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
         }
-        boolean ownerless = !slots.haveOwner();
-        int number = grant.get().number();
-        PlannedStep step = new PlannedStep(
-                context,
-                job,
-                options,
-                parts,
-                grant.get(),
-                ownerless ? job.stepId(number) : job.ownedStepId(number),
-                srun);
+        PlannedStep step = new PlannedStep(context, job, options, parts, grant.get(), srun);
         if (srun instanceof SrunProcess.ThinClient thin && !step.needsExec()) {
             handOver(step, thin);
             return ExitCode.DONE;
         }
-        return new StepCoordinator(context, connection, step, srun, progress).run(ownerless);
+        return new StepCoordinator(context, connection, step, srun, progress).run();
     }
 
-    private Slots ownedSlots(JobComponents components, SrunProcess srun) {
+    private Slots slots(JobComponents components, SrunProcess srun) {
         return components.all().stream()
                 .flatMap(component -> component.hosts().stream())
                 .filter(host -> job.isLocal(host) && host.index() > 0 && !overlaps())
                 .findFirst()
                 .<Slots>map(here ->
                         new FirstNodeSlots(context, connection, components.all().get(0), here, srun))
-                .orElseGet(() -> new OwnedSlots(srun));
+                .orElseGet(() -> Slots.ofThisNode(srun));
     }
 
     /** An srun within a step would otherwise wait for the slots of that step. */
@@ -162,7 +143,7 @@ public final class Step {
     /** Leaves a step of this node to the agent's {@code Step::Mode::Lead}, so that no JVM is needed while it runs. */
     private void handOver(PlannedStep step, SrunProcess.ThinClient srun) throws IOException {
         List<String> fields = new ArrayList<>(List.of("record " + step.record(), step.runningSteps()));
-        fields.addAll(SrunSignals.fields(options, job.mode(), step.slurmId(), step.hasOneTask()));
+        fields.addAll(SrunSignals.fields(options, step.slurmId(), step.hasOneTask()));
         if (step.copiesInput()) {
             fields.add("copy-input " + step.inputFile().map(Path::toString).orElse(""));
         }

@@ -57,12 +57,8 @@ final class StepCoordinator {
         this.journal = new StepJournal(job, step.number(), step.id(), context.time());
     }
 
-    /**
-     * Returns the highest exit code of the tasks.
-     *
-     * @param besideOlderSruns says that the step has an id that an srun of an earlier release could also choose
-     */
-    int run(boolean besideOlderSruns) throws IOException {
+    /** Returns the highest exit code of the tasks. */
+    int run() throws IOException {
         context.caller().requireLocal(job.state());
         step.inputFile().ifPresent(context.caller()::requireLocal);
         context.caller().attach();
@@ -77,12 +73,9 @@ final class StepCoordinator {
             journal.end(code);
             return code;
         }
-        if (besideOlderSruns && !step.isLocal()) {
-            journal.keepDirectory();
-        }
         int code = ExitCode.REFUSED;
         try {
-            if (besideOlderSruns || !journal.isRunning()) {
+            if (!journal.isRunning()) {
                 journal.start(step.record());
             }
             code = launch(prepared);
@@ -162,7 +155,7 @@ final class StepCoordinator {
         SrunSignals signals = new SrunSignals(
                 context, step.options(), step.slurmId(), signal -> journal.request("signal " + signal), this::cancel);
         return ExitGuard.run(context, this::cancel, () -> {
-            signals.trap(job.mode());
+            signals.trap();
             for (int next = 0; next < step.shares().size(); next++) {
                 int node = next;
                 Slots.Share share = step.shares().get(node);

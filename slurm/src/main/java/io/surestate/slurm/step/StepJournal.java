@@ -28,7 +28,6 @@ final class StepJournal {
     private final int number;
     private final String id;
     private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile boolean keepsDirectory;
     private volatile boolean aborted;
 
     StepJournal(JobAllocation job, int number, String id, InstantSource time) {
@@ -79,14 +78,6 @@ final class StepJournal {
         }
     }
 
-    /**
-     * Leaves the empty directory after the end, for a step that has directories on other nodes. An srun of 0.4.0 takes the
-     * lowest number without a directory here, and those nodes would answer it with this step's exit code.
-     */
-    void keepDirectory() {
-        keepsDirectory = true;
-    }
-
     void cancel() {
         log("cancel");
     }
@@ -108,7 +99,7 @@ final class StepJournal {
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);
-        if (unused && !keepsDirectory) {
+        if (unused) {
             file("").toFile().delete();
         }
     }

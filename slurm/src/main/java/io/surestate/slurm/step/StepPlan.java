@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,14 +35,6 @@ import java.util.stream.Stream;
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
     private static final List<Option> HOOKS = List.of(JobOption.TASK_PROLOG, JobOption.TASK_EPILOG);
-
-    /** An agent runs this instead if it would otherwise pass over the commands of ranks, or their hooks. */
-    private static final List<String> OUTDATED_AGENT = List.of(
-            "sh",
-            "-c",
-            "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
-
-    private static final Pattern STEP_ID = Pattern.compile("SLURM_STEP_ID");
 
     private final JobAllocation job;
     private final SlurmOptions options;
@@ -61,6 +52,8 @@ final class StepPlan {
     private final Supplier<ByteString> variables = Suppliers.memoize(() -> encode(environment().entrySet().stream()
             .map(variable -> "variable " + variable.getKey() + "=" + variable.getValue())
             .toList()));
+
+    private final Supplier<List<String>> fieldsToRunAlone = Suppliers.memoize(this::fieldsToRunAlone);
 
     /**
      * Creates the plan of one part of a step.
@@ -97,9 +90,10 @@ final class StepPlan {
      */
     ByteString encode(int node, boolean streamed, List<String> pmi) {
         List<String> fields = new ArrayList<>(pmi);
-        (hasCommandPerRank() ? OUTDATED_AGENT : options.operands()).forEach(word -> fields.add("word " + word));
-        if (hasCommandPerRank()) {
+        if (part.programs().isPresent()) {
             fields.add("program " + part.command().get(0));
+        } else {
+            options.operands().forEach(word -> fields.add("word " + word));
         }
         for (Option hook : HOOKS) {
             hook(hook).ifPresent(program -> fields.add(hook + " " + program));
@@ -124,6 +118,7 @@ final class StepPlan {
         limits.umask().ifPresent(mask -> fields.add("umask " + mask));
         fields.add("limits " + PropagatedLimits.of(limits, options));
 
+        fields.addAll(fieldsToRunAlone.get());
         fields.add("variable SLURM_NODEID=" + node);
         fields.add("variable SLURM_GTIDS="
                 + shares.get(node).ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
@@ -151,11 +146,6 @@ final class StepPlan {
     static ByteString encode(List<String> fields) {
         return ByteString.copyFrom(
                 RawText.encode(fields.stream().map(field -> field + "\0").collect(Collectors.joining())));
-    }
-
-    private boolean hasCommandPerRank() {
-        return part.programs().isPresent()
-                || HOOKS.stream().anyMatch(option -> hook(option).isPresent());
     }
 
     private Optional<String> hook(Option option) {
@@ -218,12 +208,10 @@ final class StepPlan {
                 "SLURM_STEP_NODELIST",
                 HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
         env.keySet().removeAll(Set.of("SLURM_NODEID", "SLURM_GTIDS"));
-        env.compute("SLURM_STEP_ID", (name, outer) -> hasStepId() ? Integer.toString(id) : null);
+        env.put("SLURM_STEP_ID", Integer.toString(id));
         env.put("SLURM_STEPID", Integer.toString(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
-        if (job.mode().setsDefaultDistribution()) {
-            env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
-        }
+        env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
         env.putAll(Distribution.of(options).variables());
         if (options.has(JobOption.OVERCOMMIT)) {
             env.put("SLURM_OVERCOMMIT", "1");
@@ -233,27 +221,17 @@ final class StepPlan {
         return env;
     }
 
-    /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
-    private boolean hasStepId() {
-        if (tasks > 1 && !options.get(JobOption.MPI).orElse("").equalsIgnoreCase("none")) {
-            return true;
-        }
-        CommandFiles files = files();
-        // Open MPI behind a wrapper is not recognized, so by default only a command that names the variable gets it.
-        return (job.mode().setsStepIdUnasked() || files.mention(part.command(), STEP_ID))
-                && !new OpenMpiDetection(files).mayBeUsedBy(part.command());
+    private List<String> fieldsToRunAlone() {
+        boolean alone = tasks == 1 || options.get(JobOption.MPI).orElse("").equalsIgnoreCase("none");
+        return alone ? new OpenMpiDetection(files()).fieldsToRunAlone(part.command()) : List.of();
     }
 
     private void addRank(List<String> fields, int node, int local) {
         Slots.Share share = shares.get(node);
         String rank = Integer.toString(share.ranks().get(local));
         fields.addAll(List.of("rank " + rank, "variable SLURM_PROCID=" + rank, "variable SLURM_LOCALID=" + local));
-        if (hasCommandPerRank()) {
-            part.programs()
-                    .map(file -> file.command(share.ranks().get(local)))
-                    .orElseGet(options::operands)
-                    .forEach(word -> fields.add("word " + word));
-        }
+        part.programs()
+                .ifPresent(file -> file.command(share.ranks().get(local)).forEach(word -> fields.add("word " + word)));
         if (options.has(JobOption.LABEL)) {
             fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
         } else if (tasks > 1 && options.has(JobOption.AS_TASKS)) {

@@ -20,7 +20,6 @@ import io.surestate.command.follow.JobWaiter;
 import io.surestate.command.input.GeneratedName;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.ContainerOptions;
 import io.surestate.slurm.batch.SbatchJob;
@@ -78,10 +77,6 @@ public final class SlurmSubmission {
         return new ContainerOptions(options, submitter).describeTasks() && !cluster.runsContainerSteps();
     }
 
-    public SlurmMode mode() {
-        return cluster.mode();
-    }
-
     public Job send(Job.Builder job, Verbosity log) {
         log.describeRequest(job);
         try {
@@ -108,14 +103,8 @@ public final class SlurmSubmission {
                     .println("warning: the cluster sends no mail, or none to this recipient, ignored: --mail-type");
         }
         if (testOnly) {
-            if (cluster.mode().printsExpectedStart()) {
-                ExpectedStart.ask(
-                                session, job.build(), admitted, context.caller().zone())
-                        .forEach(line -> context.err().println(log.command() + ": " + line));
-            }
-            if (!cluster.mode().printsOnlyExpectedStart()) {
-                context.err().println(ClusterQueries.nameOf(admitted) + " is valid; nothing was changed");
-            }
+            ExpectedStart.ask(session, job.build(), admitted, context.caller().zone())
+                    .forEach(line -> context.err().println(log.command() + ": " + line));
         }
         return admitted;
     }

@@ -2,7 +2,6 @@ package io.surestate.slurm.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.options.SlurmOptions;
 import java.nio.file.Path;
@@ -27,15 +26,12 @@ class ContainerOptionsTest {
     PYXIS_CONTAINER_SAVE=new.sqsh    ; -                                         ; save /proj/new.sqsh        ; true
     NONE=                            ; --container-image=al@lab.org@nvcr.io#a/b:1 ; image nvcr.io/a/b:1       ; true
     NONE=                            ; --container-mounts=umount:/sys            ; source umount              ; true
-    NONE=                            ; --container-entrypoint                    ; container-entrypoint-once 1 ; false
-    STRICT=1                         ; --container-entrypoint                    ; container-entrypoint-once 1 ; true
-    NONE=    ; --container-mount-home --container-remap-root ; target /root        ; false
-    STRICT=1 ; --container-mount-home --container-remap-root ; target /root        ; true
-    STRICT=1 ; --container-mount-home --container-remap-root ; variable HOME=/root ; true
+    NONE=                            ; --container-entrypoint                    ; container-entrypoint-once 1 ; true
+    NONE=    ; --container-mount-home --container-remap-root ; target /root        ; true
+    NONE=    ; --container-mount-home --container-remap-root ; variable HOME=/root ; true
     """)
     void optionsAndVariablesBecomeFields(String variable, String words, String field, boolean present) {
-        String[] parts =
-                variable.replace("STRICT", StepProtocol.STRICT_VARIABLE).split("=", 2);
+        String[] parts = variable.split("=", 2);
         Map<String, String> environment = new HashMap<>(Map.of("HOME", "/home/al", "PYXIS_CONTAINER_IMAGE", "a.sqsh"));
         environment.put(parts[0], parts[1]);
         SlurmOptions options = SbatchOptions.SRUN.parse(List.of(words.split(" ", -1)));

@@ -20,7 +20,6 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
             NodeSpec.newBuilder()
                     .addDevices(Device.newBuilder().setKind(DeviceKind.DEVICE_KIND_GPU))
                     .build()));
-    private int level = 8;
 
     @Override
     public Map<String, NodeUsage> nodes() {
@@ -65,11 +63,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @Override
-    public int featureLevel() {
-        return level;
-    }
-
-    @Override
     public List<String> jobsNamed(String name) {
         return List.of("uid-of-" + name);
     }
@@ -81,16 +74,14 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
 
     @Test
     void aPartitionThatIsAPoolPlacesTheJob() {
-        JobSpec spec = translate("#SBATCH -p small,unknown");
-        assertThat(spec.getPoolsList()).containsExactly("small");
-        assertThat(warnings).singleElement().asString().contains("no such pool", "unknown");
+        assertThat(translate("#SBATCH -p small").getPoolsList()).containsExactly("small");
+        assertThatThrownBy(() -> translate("#SBATCH -p small,unknown"))
+                .hasMessageContainingAll("--partition", "unknown");
         assertThat(translate("#SBATCH -p small,all").getPoolsList()).isEmpty();
     }
 
-    /** Scripts for 0.3.0, which ignores the option whatever its value, must keep working. */
     @Test
     void portsThatCannotBeReservedAreIgnoredWithAWarning() {
-        level = FeatureLevels.NAMED_PORTS;
         for (String count : List.of("257", "99999999999", "many")) {
             warnings.clear();
             assertThat(translate("#SBATCH --resv-ports=" + count).getPortsList())
@@ -101,7 +92,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
 
     @Test
     void reservesNamedAndNumberedPorts() {
-        level = FeatureLevels.NAMED_PORTS;
         assertThat(translate("#SBATCH --ports=gcs,http --resv-ports=1").getPortsList())
                 .containsExactly("gcs", "http", "resv-0");
         assertThat(translate("#SBATCH -N1 -n2 --resv-ports").getPortsList()).hasSize(3);
@@ -109,14 +99,10 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(translate("#SBATCH --resv-ports=256").getPortsList()).hasSize(256);
         assertThat(translate("#SBATCH --ports=a,a").getPortsList()).containsExactly("a", "a");
         assertThat(warnings).isEmpty();
-        level--;
-        assertThat(translate("#SBATCH --resv-ports=2").getPortsList()).isEmpty();
-        assertThat(warnings).singleElement().asString().contains("--resv-ports is ignored");
     }
 
     @Test
     void theDataSetsOfSeveralLinesAddUp() {
-        level = FeatureLevels.DATA_SETS;
         String lines = "#SBATCH --data-set=a=/m/a@1\n#SBATCH -J other\n#SBATCH --data-set=b=b@2 --data-set=c=/m/c@3";
 
         assertThat(translate(lines).getGroups(0).getDataSetsList())
@@ -130,7 +116,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     @ParameterizedTest
     @ValueSource(strings = {"~/model", "~", "~ann/model", "s3://bucket/model", "hf://org/model"})
     void aDataSetThatNoNodeCouldOpenIsRefused(String path) {
-        level = FeatureLevels.DATA_SETS;
 
         assertThatThrownBy(() -> translate("#SBATCH --data-set=w=" + path + "@1"))
                 .hasMessageContaining(path)
@@ -197,7 +182,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     #SBATCH\t-t 2-12 --mem=0 --gres=gpu:h100:8 -N 2#two
     ##SBATCH --qos=debug
     #SBATCH -a 0-9%2 -o out/%x.log -e err.log -D ../run --requeue --signal=B:SIGTERM@90 -H --nice=7
-    #SBATCH -C "(ib|roce)&ssd" -x n[4-9] -p gpu --mail-type=END -d afterok:255:100000000002_3,singleton
+    #SBATCH -C "(ib|roce)&ssd" -x n[4-9] -p all --mail-type=END -d afterok:255:100000000002_3,singleton
     """);
 
         TaskGroup group = spec.getGroups(0);
@@ -222,7 +207,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(spec.getDependencies().getAfterAnyList()).containsExactly("uid-of-große Läufe #2");
         assertThat(spec.getPoolsList()).isEmpty();
         assertThat(SlurmMail.requested(spec)).extracting(Notification::getUrl).containsExactly("mailto:");
-        assertThat(warnings).singleElement().asString().contains("no such pool, ignored: --partition");
+        assertThat(warnings).isEmpty();
     }
 
     @ParameterizedTest
@@ -264,7 +249,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "hetjob -N2|an option",
                 "--array=a,b|indices",
                 "-d afterok:|TYPE:JOB",
-                "-d afterok:1?afterok:2|no ?",
                 "-C ib*2|without counts",
                 "--signal=LOUD|B:USR1",
                 "-c 0|from 1",
@@ -400,13 +384,8 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(warnings).isEmpty();
 
         translate("#SBATCH --exclusive");
-        level = 7;
-        assertThat(translate("#SBATCH --exclusive").getGroups(0).getAllDevices())
-                .isFalse();
 
-        assertThat(warnings).hasSize(2);
-        assertThat(warnings.get(0)).contains("without GPUs");
-        assertThat(warnings.get(1)).contains("feature level 8");
+        assertThat(warnings).singleElement().asString().contains("without GPUs");
     }
 
     @ParameterizedTest

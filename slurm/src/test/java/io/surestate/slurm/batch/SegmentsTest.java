@@ -10,9 +10,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
-import io.surestate.slurm.SlurmMode;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -29,20 +27,8 @@ class SegmentsTest {
     private final Map<String, String> environment = new HashMap<>();
     private final Submitter submitter =
             new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warnings::add);
-    private int level = FeatureLevels.SLICES_OF_NODES;
-    private boolean strict;
 
-    private final SbatchJobTest cluster = new SbatchJobTest() {
-        @Override
-        public int featureLevel() {
-            return level;
-        }
-
-        @Override
-        public SlurmMode mode() {
-            return strict ? SlurmMode.EDITION_1 : SlurmMode.DEFAULT;
-        }
-    };
+    private final SbatchJobTest cluster = new SbatchJobTest();
 
     private void nodes(String model, String topologyLevel, String... names) {
         NodeSpec.Builder spec = NodeSpec.newBuilder();
@@ -105,30 +91,26 @@ class SegmentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "block, false, -N3, block",
-        "block, false, -N4, ''",
-        "block, false, -N1, ''",
-        "block, false, -N3 --segment=1, ''",
-        "block, false, '-N2 --nodelist=n3,n4', ''",
-        "nvlink, false, -N2 --gres=gpu:1, ''",
-        "nvlink, true, -N2 --gres=gpu:1, nvlink",
-        "supernode, true, -N2 --gres=gpu:1, supernode",
-        "nvlink, true, -N2, ''"
+        "block, -N3, block",
+        "block, -N4, ''",
+        "block, -N1, ''",
+        "block, -N3 --segment=1, ''",
+        "block, '-N2 --nodelist=n3,n4', ''",
+        "nvlink, -N2 --gres=gpu:1, ''",
+        "supernode, -N2 --gres=gpu:1, ''"
     })
-    void aJobThatFitsOneBlockWaitsForOne(String topologyLevel, boolean strictMode, String options, String within) {
+    void aJobThatFitsOneBlockWaitsForOne(String topologyLevel, String options, String within) {
         nodes("GB200", topologyLevel, "n1", "n2", "n3");
         nodes("GB200", "rack", "n4");
-        strict = strictMode;
         assertThat(sbatch(options).getTopology().getWithin()).isEqualTo(within);
     }
 
     @Test
-    void aJobIsNotKeptFromAKindOfNodeWithoutDomains() {
-        nodes("GB200", "nvlink", "n1", "n2");
+    void aJobIsNotKeptFromAKindOfNodeWithoutBlocks() {
+        nodes("GB200", "block", "n1", "n2");
         nodes("H100", "rack", "n3", "n4");
-        strict = true;
         assertThat(sbatch("-N2 --gres=gpu:1").getTopology().getWithin()).isEmpty();
-        assertThat(sbatch("-N2 --gres=gpu:gb200:1").getTopology().getWithin()).isEqualTo("nvlink");
+        assertThat(sbatch("-N2 --gres=gpu:gb200:1").getTopology().getWithin()).isEqualTo("block");
     }
 
     @Test
@@ -141,14 +123,6 @@ class SegmentsTest {
     void withoutSuchALevelAnySizeRuns() {
         assertThat(sbatch("-N4 --segment=3").getTopology().getSliceTasks()).isZero();
         assertThat(warnings).singleElement().asString().contains("--segment is ignored");
-    }
-
-    @Test
-    void anOlderClusterRunsTheJobWithoutSegments() {
-        nodes("GB200", "nvlink", "n1", "n2");
-        level--;
-        assertThat(sbatch("-N2 --segment=2").getTopology().getSliceTasks()).isZero();
-        assertThat(warnings).singleElement().asString().contains("below feature level 9");
     }
 
     @Test

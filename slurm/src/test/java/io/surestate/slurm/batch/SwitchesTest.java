@@ -6,7 +6,6 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -23,14 +22,8 @@ class SwitchesTest {
     private final Submitter submitter =
             new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warnings::add);
     private final Script script = Script.of("job.sh", "#!/bin/sh\n");
-    private int level = FeatureLevels.DOMAIN_WAIT;
 
-    private final SbatchJobTest cluster = new SbatchJobTest() {
-        @Override
-        public int featureLevel() {
-            return level;
-        }
-    };
+    private final SbatchJobTest cluster = new SbatchJobTest();
 
     /** Returns the job's domains, and its wait in seconds if it states one. */
     private String waitOf(SlurmOptions options) {
@@ -60,9 +53,8 @@ class SwitchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"12, one", "12, -1", "12, 1@soon", "12, 1@-5m", "12, @5", "11, 1@30"})
-    void onlyWarnsOfAMalformedValueOrAnOlderCluster(int featureLevel, String value) {
-        level = featureLevel;
+    @CsvSource({"one", "-1", "1@soon", "1@-5m", "@5"})
+    void onlyWarnsOfAMalformedValue(String value) {
         assertThat(sbatch("--switches=" + value)).isEqualTo("0");
         assertThat(warnings).singleElement().asString().contains("ignored", "--switches");
     }
@@ -81,16 +73,14 @@ class SwitchesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "12, --switches=1 --immediate, 1 0",
-        "12, --switches=1@30 --immediate=1, 1 0",
-        "12, --switches=1@30 --immediate=60, 1 30",
-        "12, --switches=1@1 --immediate=9000, 1 60",
-        "12, --switches=1 --immediate=9000, 1 300",
-        "12, --immediate=60, 0 0",
-        "11, --immediate, 0"
+        "--switches=1 --immediate, 1 0",
+        "--switches=1@30 --immediate=1, 1 0",
+        "--switches=1@30 --immediate=60, 1 30",
+        "--switches=1@1 --immediate=9000, 1 60",
+        "--switches=1 --immediate=9000, 1 300",
+        "--immediate=60, 0 0"
     })
-    void theWaitEndsInTimeForImmediate(int featureLevel, String line, String wait) {
-        level = featureLevel;
+    void theWaitEndsInTimeForImmediate(String line, String wait) {
         List<String> words = List.of(line.split(" ", -1));
         SlurmOptions srun = SbatchOptions.SRUN.parse(words);
         SbatchOptions.completeForSrun(srun, submitter);

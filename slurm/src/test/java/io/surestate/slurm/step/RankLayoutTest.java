@@ -3,7 +3,6 @@ package io.surestate.slurm.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.StepProtocol;
 import io.surestate.command.Caller;
 import io.surestate.slurm.batch.SbatchOptions;
 import java.nio.file.Path;
@@ -49,10 +48,8 @@ class RankLayoutTest {
     }
 
     @Test
-    void onlyStrictModeTakesTheMostNodesAndFillsTheirCpus() {
-        assertThat(ranks("-N1-2 -c1", Map.of())).isEqualTo("[[0, 1]]");
-        assertThat(ranks("-N1-2 -c1", Map.of(StepProtocol.STRICT_VARIABLE, "1")))
-                .isEqualTo("[[0, 1, 2, 3], [4, 5, 6, 7]]");
+    void aStepTakesTheMostNodesAndFillsTheirCpus() {
+        assertThat(ranks("-N1-2 -c1", Map.of())).isEqualTo("[[0, 1, 2, 3], [4, 5, 6, 7]]");
     }
 
     @ParameterizedTest

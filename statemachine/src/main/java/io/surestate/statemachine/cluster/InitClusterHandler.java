@@ -2,7 +2,6 @@ package io.surestate.statemachine.cluster;
 
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;

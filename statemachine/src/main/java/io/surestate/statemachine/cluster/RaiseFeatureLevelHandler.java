@@ -1,6 +1,5 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RaiseFeatureLevel;

@@ -1,12 +1,12 @@
 package io.surestate.statemachine.resource;
 
+import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.field.MinRunTimes;
 import io.surestate.api.field.SettingLevel;
 import io.surestate.api.field.StoredQueueSettings;
 import io.surestate.api.limits.SchedulingLimits;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Stores the settings of the queue. Deleting the object restores their defaults, but keeps the edition of strict mode. */
+/** Stores the settings of the queue. Deleting the object restores their defaults, but keeps the retired {@code slurm_edition}. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -42,8 +42,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         if (requested.hasHalfLifeMillis()) {
             requireRange("halfLife", requested.getHalfLifeMillis());
         }
-        if (requested.hasSlurmEdition()) {
-            require(SlurmEditions.problem("slurmEdition", requested.getSlurmEdition()));
+        if (requested.hasSlurmEdition() && (requested.getSlurmEdition() < 1 || requested.getSlurmEdition() > 3)) {
+            throw new InvalidResourceException(
+                    Names.message("slurmEdition", Integer.toString(requested.getSlurmEdition()), "1 to 3"));
         }
         require(DomainWaits.problem(requested.getDomainWaitMillis()));
         require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));

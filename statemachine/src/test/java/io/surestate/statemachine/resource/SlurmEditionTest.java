@@ -4,7 +4,6 @@ import static io.surestate.statemachine.resource.ResourceKinds.QUEUE_SETTINGS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.ResourceAction;
@@ -47,7 +46,7 @@ class SlurmEditionTest {
     @Test
     void aNewClusterHasTheNewest() {
         create(FeatureLevels.NEWEST);
-        assertThat(stored().getSlurmEdition()).isEqualTo(SlurmEditions.NEWEST);
+        assertThat(stored().getSlurmEdition()).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -56,7 +55,6 @@ class SlurmEditionTest {
         create(level);
         applyFile();
         assertThat(stored().hasSlurmEdition()).isFalse();
-        assertThat(SlurmEditions.of(cluster.state().meta())).isEqualTo(edition);
 
         cluster.run(Commands.raiseLevel(FeatureLevels.NEWEST));
         assertThat(applyFile()).isEqualTo(ResourceAction.RESOURCE_ACTION_UNCHANGED);
@@ -83,7 +81,7 @@ class SlurmEditionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, 0, SlurmEditions.NEWEST + 1})
+    @ValueSource(ints = {-1, 0, 4})
     void anUnknownEditionIsRefused(int edition) {
         file.setSlurmEdition(edition);
         assertThatThrownBy(this::applyFile).hasMessageContaining("slurmEdition: ");

@@ -85,6 +85,21 @@ class ConfigurationExportTest {
     }
 
     @Test
+    void anExportWithRetiredSettingsAppliesAndANewOneLacksThem() throws IOException {
+        Path older = file("queuesettings: {name: cluster, halfLife: 3d, strictSlurm: true, slurmEdition: 2}");
+
+        ssctl("apply -f " + older);
+
+        assertThat(ssctl("apply -f " + older)).contains("unchanged");
+        assertThat(meta().getQueueSettings().getHalfLifeMillis())
+                .isEqualTo(Duration.ofDays(3).toMillis());
+        for (String line :
+                List.of("get -o yaml", "get queuesettings -o json", "cluster queue -o yaml", "cluster queue")) {
+            assertThat(ssctl(line)).as(line).containsIgnoringCase("half").doesNotContainIgnoringCase("slurm");
+        }
+    }
+
+    @Test
     void anExportRestoresEverythingInAnEmptyCluster() throws IOException {
         ssctl("node register -f " + file("name: n1\nspec: {devices: [{ordinal: 0, kind: GPU}]}"));
         ssctl("units set H100 --fp16 989 --fp8 1979 --class training,large");

@@ -28,7 +28,6 @@ import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.batch.SbatchOptions;
 import io.surestate.slurm.options.SlurmOptions;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -83,11 +82,6 @@ class SameShapeTest {
         @Override
         public Map<String, NodeSpec> hardware() {
             return NODES.stream().collect(Collectors.toMap(Node::getName, Node::getSpec));
-        }
-
-        @Override
-        public int featureLevel() {
-            return FeatureLevels.NEWEST;
         }
 
         @Override

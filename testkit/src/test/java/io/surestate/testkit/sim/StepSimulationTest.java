@@ -2,10 +2,8 @@ package io.surestate.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.agent.step.owner.OlderSruns;
 import io.surestate.agent.step.owner.StepOwner;
 import io.surestate.api.step.NodeSlots;
-import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import java.io.IOException;
@@ -18,14 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Drives a {@link StepOwner} through killed sruns, lost nodes and replies, older sruns, restarts of the agent and a full disk. */
+/** Drives a {@link StepOwner} through killed sruns, lost nodes and replies, restarts of the agent and a full disk. */
 @Tag("slow")
 class StepSimulationTest {
     private static final int NODES = 4;
@@ -62,21 +58,18 @@ class StepSimulationTest {
         }
     }
 
-    private static final class World implements OlderSruns {
+    private static final class World {
         private final long seed;
         private final Random random;
         private final List<Srun> sruns = new ArrayList<>();
         private final Set<Integer> numbers = new HashSet<>();
-        private final Set<Integer> releasedNumbers = new HashSet<>();
-        private final Set<Long> olderLocks = new TreeSet<>();
         private final Set<Integer> lost = new HashSet<>();
         private final Set<List<Integer>> stopFiles = new HashSet<>();
         private final List<StepOwner.Remains> replies = new ArrayList<>();
         private List<String> journal = new ArrayList<>();
-        private StepOwner owner = new StepOwner(List.of(), this::append, this::olderSruns);
+        private StepOwner owner = new StepOwner(List.of(), this::append);
         private boolean faults = true;
         private int arrivals;
-        private int counter;
 
         World(long seed) {
             this.seed = seed;
@@ -90,57 +83,9 @@ class StepSimulationTest {
             journal.add(line);
         }
 
-        private Optional<OlderSruns> olderSruns() {
-            return faults && random.nextInt(20) == 0 ? Optional.empty() : Optional.of(this);
-        }
-
-        @Override
-        public boolean holdAnySlot() {
-            return !olderLocks.isEmpty();
-        }
-
-        @Override
-        public List<SlotRange> heldIn(SlotRange range) {
-            return bytes(Stream.of(range)).stream()
-                    .filter(olderLocks::contains)
-                    .map(held -> new SlotRange(held, 1))
-                    .toList();
-        }
-
-        @Override
-        public int claimNumber(int least) {
-            counter = Math.max(counter, least);
-            return counter++;
-        }
-
-        @Override
-        public void close() {}
-
-        /** An older srun takes a slot that no srun has locked, which may be granted already. */
-        private void startOlderStep() {
-            int node = random.nextInt(NODES);
-            List<Long> locked = lockedBytes();
-            any(bytes(Stream.of(SlotRange.ofCpus(node, CPUS), SlotRange.ofDevices(node, 0, GPUS))).stream()
-                            .filter(slot -> !locked.contains(slot)))
-                    .ifPresent(olderLocks::add);
-            releasedNumbers.add(claimNumber(0));
-        }
-
-        private List<Long> lockedBytes() {
-            return bytes(sruns.stream()
-                    .filter(srun -> srun.alive)
-                    .flatMap(srun -> srun.grant.stream())
-                    .flatMap(grant -> grant.locks().stream()));
-        }
-
-        private boolean conflicts(StepGrant grant) {
-            return !Collections.disjoint(bytes(grant.locks().stream()), olderLocks);
-        }
-
         private void schedule() {
-            owner.schedule(ticket -> assertThat(conflicts(owner.grant(ticket).orElseThrow()))
-                    .as("a locked slot is granted, seed %d", seed)
-                    .isFalse());
+            owner.schedule(ticket ->
+                    assertThat(owner.grant(ticket)).as("seed %d", seed).isPresent());
         }
 
         void run() {
@@ -156,7 +101,6 @@ class StepSimulationTest {
                 }
             }
             faults = false;
-            olderLocks.clear();
             lost.clear();
             for (int event = 0;
                     event < 200_000 && (owner.size() > 0 || sruns.stream().anyMatch(srun -> srun.alive));
@@ -184,10 +128,6 @@ class StepSimulationTest {
         }
 
         private void disturb() {
-            if (seed % 2 == 0) {
-                any(olderLocks.stream().filter(held -> random.nextInt(4) == 0))
-                        .ifPresentOrElse(olderLocks::remove, this::startOlderStep);
-            }
             switch (random.nextInt(12)) {
                 case 0 ->
                     any(sruns.stream().filter(srun -> srun.alive && (srun.grant.isPresent() || random.nextInt(4) == 0)))
@@ -195,7 +135,7 @@ class StepSimulationTest {
                 case 1 -> lost.add(random.nextInt(NODES));
                 case 2, 3, 4 -> lost.clear();
                 case 5 -> {
-                    owner = new StepOwner(List.copyOf(journal), this::append, this::olderSruns);
+                    owner = new StepOwner(List.copyOf(journal), this::append);
                     replies.clear();
                 }
                 case 6 -> journal = new ArrayList<>(owner.snapshot());
@@ -260,13 +200,14 @@ class StepSimulationTest {
             owner.request(srun.ticket, srun.demand, 0);
             srun.arrival = srun.arrival == 0 ? ++arrivals : srun.arrival;
             schedule();
-            if (owner.grant(srun.ticket).filter(this::conflicts).isPresent()) {
+            // An srun that does not fetch its grant in time loses it.
+            if (faults && owner.grant(srun.ticket).isPresent() && random.nextInt(20) == 0) {
                 owner.revoke(srun.ticket);
                 srun.arrival = 0;
             }
             srun.grant = owner.grant(srun.ticket);
             srun.grant.ifPresent(grant -> {
-                assertThat(numbers.add(grant.number()) && !releasedNumbers.contains(grant.number()))
+                assertThat(numbers.add(grant.number()))
                         .as("a new number, seed %d", seed)
                         .isTrue();
                 assertThat(grant.nodes().stream()
@@ -279,35 +220,7 @@ class StepSimulationTest {
                                                 .stream())
                                 .toList());
                 srun.launches.addAll(grant.nodes());
-                checkLocks(srun.demand.overlap() ? List.of() : grant.nodes(), bytes(grant.locks().stream()));
             });
-        }
-
-        private static List<Long> bytes(Stream<SlotRange> ranges) {
-            return ranges.flatMapToLong(range -> LongStream.range(range.start(), range.start() + range.size()))
-                    .boxed()
-                    .toList();
-        }
-
-        /** An srun of an earlier release must find exactly the step's slots locked. */
-        private void checkLocks(List<NodeSlots> nodes, List<Long> locked) {
-            for (NodeSlots slots : nodes) {
-                assertThat(bytes(Stream.of(SlotRange.ofCpus(slots.node(), CPUS))))
-                        .filteredOn(locked::contains)
-                        .as("locked CPUs, seed %d", seed)
-                        .hasSize(slots.cpus());
-                slots.devices()
-                        .forEach(gpu -> assertThat(locked)
-                                .as("locked GPUs, seed %d", seed)
-                                .contains(SlotRange.ofDevices(slots.node(), gpu, 1)
-                                        .start()));
-            }
-            assertThat(locked)
-                    .as("locks, seed %d", seed)
-                    .hasSize(nodes.stream()
-                            .mapToInt(slots -> slots.cpus() + slots.devices().size())
-                            .sum());
-            assertThat(lockedBytes()).as("locks of all sruns, seed %d", seed).doesNotHaveDuplicates();
         }
 
         private void launch(Srun srun) {
@@ -340,7 +253,6 @@ class StepSimulationTest {
         }
 
         private void notice() {
-            owner.pollOlderSruns();
             any(owner.delegated().filter(step -> lost.isEmpty() && !sruns.get((int) step.ticket()).alive))
                     .ifPresent(step -> {
                         // The agent of its srun has ended it.

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code accounting-workload} on real Slurm with slurmdbd and, in strict mode, on Surestate, and compares their accounts. */
+/** Runs {@code accounting-workload} on real Slurm with slurmdbd and on Surestate, and compares their accounts. */
 @Tag("slurm")
 class AccountingComparisonTest {
     /** Slurm sums up only whole past hours, so its records are moved two hours back. Alice is daemon there, and Bob is nobody. */
@@ -44,7 +44,6 @@ class AccountingComparisonTest {
             """;
 
     private static final String ON_SURESTATE = """
-            admin ssctl cluster queue --strict-slurm true >/dev/null
             alice() { "$@"; }
             . ./workload
             print_reports

@@ -77,7 +77,6 @@ class ContainerStepsTest extends TwoNodeSlurm {
                 """)).containsExactly("shared", "/dev/pts", "signal", "signal");
     }
 
-    /** These options gave each task a container of its own in 0.3.0. */
     @Test
     void srunOutsideAJobKeepsThePrefixTheStopAndTheConfinementOfTasks() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/sbin/runc")), "runc is missing: run .ci/packages");

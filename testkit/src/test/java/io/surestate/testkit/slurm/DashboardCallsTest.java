@@ -33,8 +33,6 @@ class DashboardCallsTest extends TwoNodeSlurm {
                 SLURM_TIME_FORMAT=%s sacct -nPX -j $id -o Submit,End | tr 0-9 9
                 names() { echo $(ssctl --timeout 1m slurm sinfo -V | cut -d' ' -f1) $(sacct -nPX -j $id -o Cluster) $(sinfo -h -o %V); }
                 names
-                admin ssctl cluster queue --strict-slurm true >&2
-                names
                 export SLURM_CLUSTER_NAME=$(ssctl status -o json | grep -m1 '"clusterId"' | cut -d'"' -f4)
                 names | sed "s/ $SLURM_CLUSTER_NAME/ own/g"
                 """))
@@ -48,7 +46,6 @@ class DashboardCallsTest extends TwoNodeSlurm {
                         "1",
                         "touch began; sleep 600",
                         "9999999999|Unknown",
-                        "ssctl surestate surestate",
                         "slurm surestate surestate",
                         "slurm own own");
         assertThat(run("""
@@ -63,7 +60,6 @@ class DashboardCallsTest extends TwoNodeSlurm {
                 scontrol show partition | grep -o 'TRES=.*'
                 scontrol show job $id | grep -o 'billing=[0-9]*' | uniq
                 """))
-                .as("in strict mode")
                 .containsExactly(
                         "3 3",
                         "99:99.999",

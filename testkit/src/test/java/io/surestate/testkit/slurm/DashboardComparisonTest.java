@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code dashboard-workload} on real Slurm and, in strict mode, on Surestate, and compares what dashboards show. It leaves out
+ * Runs {@code dashboard-workload} on real Slurm and on Surestate, and compares what dashboards show. It leaves out
  * ids, times and measured use. The directory of the checkouts also has {@code python}, an environment with the tools' libraries, and
  * each exporter is built as {@code exporter} in its checkout.
  */
@@ -75,8 +75,7 @@ class DashboardComparisonTest {
                     Files.createDirectory(root.resolve(name)).resolve("workload"));
         }
         onSlurm("submit_jobs");
-        onSurestate(
-                "admin ssctl cluster queue --strict-slurm true; admin ssctl consumables set licenses/solver 4; submit_jobs");
+        onSurestate("admin ssctl consumables set licenses/solver 4; submit_jobs");
     }
 
     @AfterAll

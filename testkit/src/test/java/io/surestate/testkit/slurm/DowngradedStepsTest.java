@@ -43,9 +43,9 @@ class DowngradedStepsTest extends TwoNodeSlurm {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_6_0, true, false", "V0_6_0, false, false", "V0_6_0, true, true", "V0_7_0, true, false"})
-    void allStepsRun(Release release, boolean withSsctl, boolean upgradesAgain) throws Exception {
-        String classPath = release.classPath();
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void allStepsRun(boolean withSsctl, boolean upgradesAgain) throws Exception {
+        String classPath = Release.newest().classPath();
         submit();
         if (withSsctl) {
             Path home = Path.of(classPath).getParent().getParent();

@@ -6,7 +6,6 @@ import io.surestate.testkit.cluster.UserShell;
 import io.surestate.testkit.example.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,11 +21,6 @@ class JobLaunchersTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {
         return false;
-    }
-
-    @BeforeEach
-    void strictMode() throws Exception {
-        run("admin ssctl cluster queue --strict-slurm true");
     }
 
     private static String python(String program, Path source) {

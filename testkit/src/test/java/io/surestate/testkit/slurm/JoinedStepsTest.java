@@ -35,7 +35,17 @@ class JoinedStepsTest extends TwoNodeSlurm {
     }
 
     @Test
-    void oneCommandFollowsWhatChoosesItsNodeAndRunsNothingAsATest() throws Exception {
+    void oneCommandRunsInTheCallersDirectoryAndNotInTheJobs() throws Exception {
+        assertThat(run(JOB + """
+                mkdir elsewhere; touch results elsewhere/results
+                (cd elsewhere; srun --jobid $id rm results </dev/null)
+                find . -name results
+                scancel $id
+                """)).containsExactly("./results");
+    }
+
+    @Test
+    void aStepFollowsWhatChoosesItsNodeAndRunsNothingAsATest() throws Exception {
         assertThat(run(JOB + """
                 srun --jobid=$id -n1 -x n1 printenv SURESTATE_NODE </dev/null
                 srun --jobid=$id --test-only echo ran </dev/null

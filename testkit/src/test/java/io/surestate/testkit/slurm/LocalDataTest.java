@@ -96,7 +96,6 @@ class LocalDataTest {
                 srun -l sh -c 'sh $SURESTATE_DATA_W/probe' | sort
                 srun -l --container-image=./tiny.sqsh sh -c 'sh $SURESTATE_DATA_W/probe' | sort
                 END
-                admin ssctl cluster queue --strict-slurm true >/dev/null
                 bob sbatch -QW job.sh || true; cat out/steps.out
                 """))
                 .containsExactly(

@@ -71,6 +71,18 @@ class MpiStepsTest extends TwoNodeSlurm {
 
     @ParameterizedTest
     @ValueSource(strings = {"openmpi", "debian"})
+    void aWrappedProgramRunsAlone(String mpi) throws Exception {
+        UserShell.script(project.resolve("wrapper"), "python3 with_mpi4py.py");
+
+        assertThat(batch("#SBATCH -N1 -n2\n" + load(mpi) + """
+                srun -n1 ./wrapper
+                srun -n1 --export=NONE ./wrapper
+                srun -n1 sh -c 'nice ./wrapper'
+                """)).containsExactly("0 1 0 0 1", "0 1 0 0 1", "0 1 0 0 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"openmpi", "debian"})
     void openMpiRanksHaveTheirOwnFilesLabelsAndVariables(String mpi) throws Exception {
         assertThat(batch("#SBATCH -N2 -n3\n" + load(mpi) + """
                 echo input | LEFT_OUT=1 srun -l -o task-%t --export=GIVEN=2 python3 -c 'import os; from mpi4py import MPI

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.LocalDateTime;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +13,6 @@ class RequestReportsTest extends TwoNodeSlurm {
     @Override
     boolean needsHosts() {
         return false;
-    }
-
-    @BeforeEach
-    void strictMode() throws Exception {
-        run("admin ssctl cluster queue --strict-slurm true");
     }
 
     @Test
@@ -49,12 +43,10 @@ class RequestReportsTest extends TwoNodeSlurm {
     }
 
     @Test
-    void strictModeRefusesMoreDiskThanANodeHas() throws Exception {
+    void moreDiskThanANodeHasIsRefused() throws Exception {
         assertThat(run("""
                 sbatch --tmp=8000T --wrap true 2>&1 | grep -o 'Temporary disk specification can not be satisfied'
-                admin ssctl cluster queue --strict-slurm false >&2
-                sbatch -QH --tmp=8000T --wrap true 2>&1 | grep -o 'ignored: --tmp'
-                """)).hasSize(2);
+                """)).hasSize(1);
     }
 
     @Test

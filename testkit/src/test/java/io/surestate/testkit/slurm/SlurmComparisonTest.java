@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the jobs of {@code slurm-cases} under an ordinary account on real Slurm and, in strict mode, on Surestate. */
+/** Runs the jobs of {@code slurm-cases} under an ordinary account on real Slurm and on Surestate. */
 @Tag("slurm")
 class SlurmComparisonTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -38,9 +38,7 @@ class SlurmComparisonTest {
         try (SlurmSite site = new SlurmSite(root)) {
             site.startNodes(2);
             // The jobs of bob run as nobody.
-            assertThat(site.run(
-                            project("on-surestate"),
-                            "admin ssctl cluster queue --strict-slurm true >/dev/null; bob bash cases 2>errors"))
+            assertThat(site.run(project("on-surestate"), "bob bash cases 2>errors"))
                     .containsExactlyElementsOf(expected);
         }
     }

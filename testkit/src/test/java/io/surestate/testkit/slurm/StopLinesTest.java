@@ -2,11 +2,10 @@ package io.surestate.testkit.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** In strict mode, a job's output says why the job or a task was stopped. */
+/** A job's output says why the job or a task was stopped. */
 @Tag("slurm")
 class StopLinesTest extends TwoNodeSlurm {
     private static final String JOBS = """
@@ -26,13 +25,9 @@ class StopLinesTest extends TwoNodeSlurm {
         return false;
     }
 
-    private List<String> inMode(boolean strict, String script) throws Exception {
-        return run("admin ssctl cluster queue --strict-slurm " + strict + " >&2\n" + JOBS + script);
-    }
-
     @Test
     void eachStopHasOneLineWithItsCause() throws Exception {
-        assertThat(inMode(true, """
+        assertThat(run(JOBS + """
                 start -N2; scancel $id; finish
                 start; scontrol requeuehold $id; finish
                 start -t 10; admin scontrol update JobId=$id TimeLimit=0:01; finish
@@ -45,7 +40,7 @@ class StopLinesTest extends TwoNodeSlurm {
 
     @Test
     void aJobThatEndsByItselfHasNoLine() throws Exception {
-        assertThat(inMode(true, """
+        assertThat(run(JOBS + """
                 sbatch -QW -N2 -o job.out --wrap 'kill $PPID; echo ran; exit 3' 2>/dev/null || echo $?
                 cat job.out
                 srun sh -c 'kill -SEGV $$' 2>&1 | grep -o 'task 0: .*'
@@ -54,17 +49,9 @@ class StopLinesTest extends TwoNodeSlurm {
 
     @Test
     void aSignalWaitsForItsJobToStart() throws Exception {
-        assertThat(inMode(true, """
+        assertThat(run(JOBS + """
                 id=$(sbatch --parsable -b now+6 -e errors --wrap 'exec sleep 600')
                 scancel --batch --signal=TERM $id 2>&1
                 """)).isEmpty();
-    }
-
-    @Test
-    void theDefaultModeKeepsTheOutputAsItWas() throws Exception {
-        assertThat(inMode(false, """
-                start; scancel $id; finish
-                srun sh -c 'kill -SEGV $$' 2>&1 | grep -o 'task 0: .*'
-                """)).containsExactly("task 0: Killed by signal 11");
     }
 }

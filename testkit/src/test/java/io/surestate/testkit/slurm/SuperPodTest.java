@@ -55,15 +55,14 @@ class SuperPodTest {
                     .contains("\"super_device_id\":\"103\",\"rank_id\":\"1\"");
 
             // With n1 cordoned, two nodes are free, but in different SuperPoDs.
-            List<String> strict = site.run(directory, """
-                    admin ssctl cluster queue --strict-slurm true >/dev/null
+            List<String> placed = site.run(directory, """
                     admin ssctl node cordon n1 >/dev/null
-                    sbatch -N2 --gres=npu:1 -o whole.out --wrap 'echo $(srun printenv SURESTATE_NODE | sort)' >/dev/null
-                    srun -Q -N2 --segment=1 --gres=npu:1 printenv SURESTATE_NODE | sort
+                    sbatch -N2 --segment=2 --gres=npu:1 -o whole.out --wrap 'echo $(srun printenv SURESTATE_NODE | sort)' >/dev/null
+                    srun -Q -N2 --gres=npu:1 printenv SURESTATE_NODE | sort
                     admin ssctl node uncordon n1 >/dev/null
                     until [ -s whole.out ]; do sleep 0.1; done; cat whole.out
                     """);
-            assertThat(strict).containsExactly("n2", "n3", "n1 n3");
+            assertThat(placed).containsExactly("n2", "n3", "n1 n3");
         }
     }
 }

@@ -30,7 +30,7 @@ public enum Release {
         this.featureLevel = featureLevel;
     }
 
-    static Release newest() {
+    public static Release newest() {
         return values()[values().length - 1];
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.NodeState;
@@ -15,7 +16,6 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.RestoreAssembly;
 import io.surestate.server.replication.disk.Directories;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.CapturedLog;
 import io.surestate.testkit.cluster.ClusterLayout;
@@ -73,9 +73,12 @@ class ReleasedDataTest {
     private void assertPrintsAsBefore(Map<String, String> environment, String command) throws IOException {
         ObjectMapper json = new ObjectMapper();
         String now = ssctl(environment, (command + " -o json").split(" ", -1));
-        assertThat(JsonPart.missing(json.readTree(data.expected(command).toFile()), json.readTree(now)))
-                .as(command)
-                .isEmpty();
+        JsonNode before = json.readTree(data.expected(command).toFile());
+        // These retired settings are still stored, but not shown.
+        for (String key : List.of("strictSlurm", "slurmEdition")) {
+            before.findParents(key).forEach(settings -> ((ObjectNode) settings).remove(key));
+        }
+        assertThat(JsonPart.missing(before, json.readTree(now))).as(command).isEmpty();
     }
 
     private void assertHasObjectsAsBefore(String kind) throws IOException {
@@ -118,17 +121,8 @@ class ReleasedDataTest {
             for (String command : List.of("job events failed", "job get sweep", "reservation list", "rules list")) {
                 assertPrintsAsBefore(command);
             }
-            if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
-                assertEditionOfStrictModeIsKept(release == Release.V0_5_0 ? "ssctl " : "slurm ");
-            }
         }
         assertThat(faults).isEmpty();
-    }
-
-    private void assertEditionOfStrictModeIsKept(String version) {
-        assertThat(ssctl("slurm", "sinfo", "--version")).startsWith(version);
-        ssctl("cluster", "level", "--raise");
-        assertThat(ssctl("slurm", "sinfo", "--version")).startsWith(version);
     }
 
     @ParameterizedTest

@@ -87,7 +87,7 @@ class RollingUpgradeTest {
                         changeClassesAndMembers(layout, "c" + step);
                     }
                     if (release.hasLevel(FeatureLevels.BULK_CHANGES)) {
-                        changeManyJobsAndQueueSettings(layout, "b" + step, release);
+                        changeManyJobsAndQueueSettings(layout, "b" + step);
                     }
                     if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
                         changeDomainWaitsAndCordons(layout, "d" + step);
@@ -168,12 +168,11 @@ class RollingUpgradeTest {
         assertExitCodes(layout, name, codes);
     }
 
-    private static void changeManyJobsAndQueueSettings(ClusterLayout layout, String name, Release release) {
+    private static void changeManyJobsAndQueueSettings(ClusterLayout layout, String name) {
         Map<String, Integer> codes = new LinkedHashMap<>();
         codes.put("job run --name NAME --array 1-5 --hold -- true", 0);
         codes.put("slurm scancel NAME_1 NAME_2 NAME_4", 0);
-        codes.put("cluster queue --strict-slurm true", 0);
-        codes.put("cluster queue --slurm-edition 1", release.hasLevel(FeatureLevels.SLURM_EDITIONS) ? 0 : 1);
+        codes.put("cluster queue --user-fair-share true", 0);
         codes.put("delete queuesettings cluster", 0);
         assertExitCodes(layout, name, codes);
     }

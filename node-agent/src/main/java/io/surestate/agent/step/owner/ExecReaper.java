@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,9 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class ExecReaper implements StepReaper {
     private static final Logger LOG = LoggerFactory.getLogger(ExecReaper.class);
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
-
-    /** Agents up to 0.6.0 answer the mode with one of these exit codes. */
-    private static final Set<Integer> UNKNOWN_MODE = Set.of(0, 2);
 
     private final TaskDirectory directory;
     private final TaskExec local;
@@ -104,16 +100,7 @@ public final class ExecReaper implements StepReaper {
                         && target.getIndex() == own.getTask().getIndex())) {
             return runHere(command(target, "reap", step)) == StepProtocol.REAPED;
         }
-        int code = runThere(command(target, "reap", step));
-        if (!UNKNOWN_MODE.contains(code)) {
-            return code == StepProtocol.REAPED;
-        }
-        if (runThere(command(target, "stop", step)) != 0) {
-            return false;
-        }
-        // After a stop this starts nothing, and returns when the supervisor has ended.
-        runThere(command(target.toBuilder().setInput(true).build(), "attach", step, "0", "0"));
-        return true;
+        return runThere(command(target, "reap", step), new ByteArrayOutputStream()) == StepProtocol.REAPED;
     }
 
     private ExecStart target(NodeSlots slots) throws IOException {
@@ -137,10 +124,6 @@ public final class ExecReaper implements StepReaper {
         Process process = local.enter(directory.id(), start);
         process.getOutputStream().close();
         return process.onExit().join().exitValue();
-    }
-
-    private int runThere(ExecStart start) {
-        return runThere(start, new ByteArrayOutputStream());
     }
 
     /** Keeps the first piece of the output, and returns the exit code. */

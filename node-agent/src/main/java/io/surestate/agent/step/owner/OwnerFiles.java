@@ -33,16 +33,12 @@ record OwnerFiles(TaskDirectory task) {
         return directory().resolve("journal");
     }
 
-    Path slots() {
-        return directory().resolve(StepProtocol.SHARED_SLOTS_FILE);
-    }
-
     /** Returns the names of the job's nodes, in the order of its host file. */
     List<String> nodes() throws IOException {
         return Files.readAllLines(directory().resolve("nodes"));
     }
 
-    /** Returns false for a task that an agent before 0.7.0 has started. */
+    /** Returns false for a task whose steps have no owner. */
     boolean exist() {
         return Files.isDirectory(directory());
     }

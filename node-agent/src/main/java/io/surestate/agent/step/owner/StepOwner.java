@@ -1,7 +1,6 @@
 package io.surestate.agent.step.owner;
 
 import io.surestate.api.step.NodeSlots;
-import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import io.surestate.api.step.StepGrant;
 import io.surestate.api.step.WordReader;
@@ -12,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -21,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -36,13 +33,9 @@ import java.util.stream.Stream;
 public final class StepOwner {
     private static final int STEP_BYTES = 512;
     private static final int SLOT_BYTES = 48;
-    private static final int RANGE_BYTES = 192;
     private static final int DEMAND_BYTES_PER_CHARACTER = 6;
 
     private final Consumer<String> journal;
-
-    /** This gives nothing while an older srun is taking slots or a number. */
-    private final Supplier<Optional<OlderSruns>> olderSruns;
 
     /** This has all steps by ticket, in the order of their arrival. */
     private final Map<Long, Step> steps = new LinkedHashMap<>();
@@ -52,7 +45,6 @@ public final class StepOwner {
 
     private final SortedMap<Integer, Step> started = new TreeMap<>();
     private final UsedSlots used = new UsedSlots();
-    private final SlotBytes slotBytes = new SlotBytes();
 
     /** The sruns of each node count from a number of their own, which is the key here. */
     private final SortedMap<Integer, Integer> nextNumbers = new TreeMap<>();
@@ -63,15 +55,12 @@ public final class StepOwner {
     /** This is false only if no waiting step fits. */
     private boolean mayFit;
 
-    private boolean olderSrunsHeldSlots;
-
     private static final class Step {
         private final long ticket;
         private final long arrival;
         private final long sinceMillis;
         private final StepDemand demand;
         private final Map<Integer, NodeSlots> held = new LinkedHashMap<>();
-        private List<SlotRange> locks = List.of();
         private int number = -1;
         private boolean cancelled;
 
@@ -97,9 +86,8 @@ public final class StepOwner {
     public record Delegated(long ticket, NodeSlots origin) implements Question {}
 
     /** Takes up the state that these lines of an earlier journal describe. */
-    public StepOwner(List<String> earlier, Consumer<String> journal, Supplier<Optional<OlderSruns>> olderSruns) {
+    public StepOwner(List<String> earlier, Consumer<String> journal) {
         this.journal = journal;
-        this.olderSruns = olderSruns;
         earlier.forEach(this::apply);
     }
 
@@ -115,64 +103,33 @@ public final class StepOwner {
 
     /** Starts the waiting steps that fit, the earliest first, and tells of the ticket of each. */
     public void schedule(LongConsumer granted) {
-        if (mayFit && !queues.isEmpty()) {
-            olderSruns.get().ifPresent(older -> {
-                try (older) {
-                    schedule(older, granted);
-                }
-            });
+        if (!mayFit) {
+            return;
         }
-    }
-
-    private void schedule(OlderSruns older, LongConsumer granted) {
         Queue<Step> heads = new PriorityQueue<>(Comparator.comparingLong(step -> step.arrival));
         queues.values().forEach(queue -> heads.add(queue.iterator().next()));
         while (!heads.isEmpty()) {
             Step step = heads.remove();
-            if (tryStart(step, older)) {
+            if (tryStart(step)) {
                 queues.getOrDefault(step.demand, Set.of()).stream().findFirst().ifPresent(heads::add);
                 granted.accept(step.ticket);
             }
         }
-        olderSrunsHeldSlots = older.holdAnySlot();
         mayFit = false;
     }
 
-    private boolean tryStart(Step step, OlderSruns older) {
-        Map<Integer, Integer> cpusByNode = new HashMap<>();
-        Optional<List<NodeSlots>> placed = step.demand.place((node, capacity, cpus, devices) -> {
-            Optional<List<Integer>> found = used.find(node, capacity, cpus, devices, older);
-            found.ifPresent(fits -> cpusByNode.put(node, capacity.cpus()));
-            return found;
-        });
-        placed.ifPresent(slots -> {
-            List<SlotRange> locks = step.demand.overlap()
-                    ? List.of()
-                    : slotBytes.find(
-                            slots,
-                            node -> older.heldIn(SlotRange.ofCpus(node, Objects.requireNonNull(cpusByNode.get(node)))));
-            commit(grantLine(step.ticket, nextNumber(step.demand, older), slots, locks));
-        });
+    private boolean tryStart(Step step) {
+        Optional<List<NodeSlots>> placed = step.demand.place(used::find);
+        placed.ifPresent(slots -> commit(grantLine(step.ticket, nextNumber(step.demand), slots)));
         return placed.isPresent();
     }
 
-    /** Has the next {@link #schedule} look again at the slots of older sruns, which report no end. */
-    public void pollOlderSruns() {
-        mayFit |= olderSrunsHeldSlots;
-    }
-
-    /** Returns whether it is certain that no waiting step fits. */
-    boolean isFull() {
-        return !mayFit;
-    }
-
-    private int nextNumber(StepDemand demand, OlderSruns older) {
-        for (int least = nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber()); ; least++) {
-            int number = demand.origin().isPresent() ? least : older.claimNumber(least);
-            if (!started.containsKey(number)) {
-                return number;
-            }
+    private int nextNumber(StepDemand demand) {
+        int number = nextNumbers.getOrDefault(demand.leastNumber(), demand.leastNumber());
+        while (started.containsKey(number)) {
+            number++;
         }
+        return number;
     }
 
     /** Takes back a grant with which its srun has started nothing. That srun can ask anew. */
@@ -208,8 +165,8 @@ public final class StepOwner {
     public Optional<StepGrant> grant(long ticket) {
         return Optional.ofNullable(steps.get(ticket))
                 .filter(step -> !step.waits() && !step.cancelled)
-                .map(step -> new StepGrant(
-                        step.number, List.copyOf(step.held.values()), List.copyOf(started.keySet()), step.locks));
+                .map(step ->
+                        new StepGrant(step.number, List.copyOf(step.held.values()), List.copyOf(started.keySet())));
     }
 
     /** Returns the time of the first request of a step that still waits. */
@@ -264,7 +221,7 @@ public final class StepOwner {
 
     /** Estimates the memory that the steps take once they have started. */
     long bytes() {
-        return bytes + (long) SLOT_BYTES * nextNumbers.size() + RANGE_BYTES * slotBytes.ranges();
+        return bytes + (long) SLOT_BYTES * nextNumbers.size();
     }
 
     static long bytesOf(StepDemand demand) {
@@ -280,7 +237,7 @@ public final class StepOwner {
         for (Step step : steps.values()) {
             lines.add(waitLine(step.ticket, step.sinceMillis, step.demand));
             if (!step.waits()) {
-                lines.add(grantLine(step.ticket, step.number, List.copyOf(step.held.values()), step.locks));
+                lines.add(grantLine(step.ticket, step.number, List.copyOf(step.held.values())));
             }
             if (step.cancelled) {
                 lines.add("cancel " + step.ticket);
@@ -293,9 +250,8 @@ public final class StepOwner {
         return "wait " + ticket + " " + sinceMillis + " " + demand.text();
     }
 
-    private static String grantLine(long ticket, int number, List<NodeSlots> slots, List<SlotRange> locks) {
-        return "grant " + ticket + " " + number + " " + WordReader.join(slots, NodeSlots::text) + " "
-                + WordReader.join(locks, SlotRange::text);
+    private static String grantLine(long ticket, int number, List<NodeSlots> slots) {
+        return "grant " + ticket + " " + number + " " + WordReader.join(slots, NodeSlots::text) + StepGrant.END;
     }
 
     private void commit(String line) {
@@ -311,9 +267,8 @@ public final class StepOwner {
             case "wait" ->
                 add(new Step(
                         in.number(0, Long.MAX_VALUE), arrivals++, in.number(0, Long.MAX_VALUE), StepDemand.read(in)));
-            case "grant" ->
-                start(named(in), in.upTo(Integer.MAX_VALUE), in.list(NodeSlots::read), in.list(SlotRange::read));
-            case "cancel" -> markCancelled(named(in));
+            case "grant" -> start(named(in), in.upTo(Integer.MAX_VALUE), in.list(NodeSlots::read));
+            case "cancel" -> named(in).cancelled = true;
             case "free" -> free(named(in), in.upTo(Integer.MAX_VALUE));
             case "end" -> remove(named(in));
             default -> throw new IllegalArgumentException("unknown change: " + kind);
@@ -332,24 +287,15 @@ public final class StepOwner {
         bytes += bytesOf(step.demand);
     }
 
-    private void start(Step step, int number, List<NodeSlots> slots, List<SlotRange> locks) {
+    private void start(Step step, int number, List<NodeSlots> slots) {
         dequeue(step);
         step.number = number;
-        step.locks = locks;
-        slotBytes.take(locks);
         nextNumbers.merge(step.demand.leastNumber(), number + 1, Math::max);
         started.put(number, step);
         slots.forEach(ofNode -> step.held.put(ofNode.node(), ofNode));
         if (!step.demand.overlap()) {
             slots.forEach(used::take);
         }
-    }
-
-    /** Its locks end with its srun, and its nodes become free one by one. */
-    private void markCancelled(Step step) {
-        step.cancelled = true;
-        slotBytes.release(step.locks);
-        step.locks = List.of();
     }
 
     private void free(Step step, int node) {
@@ -363,7 +309,6 @@ public final class StepOwner {
     private void remove(Step step) {
         dequeue(step);
         List.copyOf(step.held.keySet()).forEach(node -> free(step, node));
-        slotBytes.release(step.locks);
         started.remove(step.number);
         steps.remove(step.ticket);
         bytes -= bytesOf(step.demand);

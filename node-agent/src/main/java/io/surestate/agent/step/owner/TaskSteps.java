@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Answers the sruns of one task as its {@link StepOwner} decides, in the {@link OwnerProtocol}. Not thread-safe. */
 final class TaskSteps {
-    private static final long SILENT_MILLIS = (long) StepProtocol.SLOT_SILENT_POLLS * StepProtocol.SLOT_POLL_MILLIS;
     private static final long CLAIM_MILLIS = 3_000;
     private static final String TOO_MANY = "too many steps wait on this node (expected: fewer at one time)";
 
@@ -52,7 +51,7 @@ final class TaskSteps {
 
     TaskSteps(OwnerFiles files, StepReaper reaper, Node node) throws IOException {
         this.journal = new OwnerJournal(files.journal());
-        this.owner = new StepOwner(journal.read(), journal::append, () -> SlotFile.open(files.slots()));
+        this.owner = new StepOwner(journal.read(), journal::append);
         this.ends = new StepEnds(owner, files, reaper);
         this.node = node;
     }
@@ -86,10 +85,6 @@ final class TaskSteps {
             return switch (in.word()) {
                 case OwnerProtocol.PROBE -> ends.hasEnded(ticket) ? OwnerProtocol.ENDED : Long.toString(ticket);
                 case OwnerProtocol.SERVICE -> node.commandService();
-                case OwnerProtocol.DECLINE -> {
-                    owner.revoke(ticket);
-                    yield OwnerProtocol.ENDED;
-                }
                 case OwnerProtocol.ACQUIRE ->
                     acquire(connection, ticket, in.number(-1, Integer.MAX_VALUE), StepDemand.read(in));
                 default -> throw new IllegalArgumentException("unknown request");
@@ -115,11 +110,11 @@ final class TaskSteps {
                     + owner.grant(ticket).orElseThrow().text();
         }
         long deadline = seconds < 0 ? Long.MAX_VALUE : since.get() + TimeUnit.SECONDS.toMillis(seconds);
-        if (now >= deadline && owner.isFull()) {
+        if (now >= deadline) {
             owner.cancel(ticket);
             return OwnerProtocol.BUSY;
         }
-        long message = since.get() + SILENT_MILLIS;
+        long message = since.get() + StepProtocol.SLOT_SILENT_MILLIS;
         waiters.put(ticket, new Waiter(connection, now < message ? message : Long.MAX_VALUE, deadline));
         return OwnerProtocol.QUEUED;
     }
@@ -152,7 +147,6 @@ final class TaskSteps {
                 .toList());
         ends.reap(now, node::wake);
         revokeUnclaimed(now);
-        owner.pollOlderSruns();
         owner.schedule(this::wakeSrun);
         new HashMap<>(waiters).forEach((ticket, waiter) -> {
             if (now >= waiter.deadlineMillis()) {

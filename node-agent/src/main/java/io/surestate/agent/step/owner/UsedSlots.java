@@ -1,7 +1,6 @@
 package io.surestate.agent.step.owner;
 
 import io.surestate.api.step.NodeSlots;
-import io.surestate.api.step.SlotRange;
 import io.surestate.api.step.StepDemand;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -15,22 +14,12 @@ final class UsedSlots {
     private final Map<Integer, Integer> cpusByNode = new HashMap<>();
     private final Map<Integer, BitSet> devicesByNode = new HashMap<>();
 
-    /** Implements {@link StepDemand.FreeSlots#find} for the slots that older sruns leave. */
-    Optional<List<Integer>> find(int node, StepDemand.Nodes capacity, int cpus, int devices, OlderSruns older) {
-        int spare = capacity.cpus() - cpusByNode.getOrDefault(node, 0) - cpus;
-        if (spare < 0
-                || older.heldIn(SlotRange.ofCpus(node, capacity.cpus())).stream()
-                                .mapToLong(SlotRange::size)
-                                .sum()
-                        > spare) {
+    /** Implements {@link StepDemand.FreeSlots#find}. */
+    Optional<List<Integer>> find(int node, StepDemand.Nodes capacity, int cpus, int devices) {
+        if (cpusByNode.getOrDefault(node, 0) + (long) cpus > capacity.cpus()) {
             return Optional.empty();
         }
-        SlotRange all = SlotRange.ofDevices(node, 0, capacity.devices());
-        BitSet used = (BitSet) devicesByNode.getOrDefault(node, new BitSet()).clone();
-        for (SlotRange held : older.heldIn(all)) {
-            int first = (int) (held.start() - all.start());
-            used.set(first, first + (int) held.size());
-        }
+        BitSet used = devicesByNode.getOrDefault(node, new BitSet());
         return Optional.of(IntStream.range(0, capacity.devices())
                         .filter(device -> !used.get(device))
                         .limit(devices)

@@ -12,7 +12,7 @@ use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables decode_variables local_
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS executable exit_code_of on_path pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE BATCH_PLAN_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
-    SHARED_SLOTS_FILE SLOTS_FILE STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
+    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM VARIABLES_FILE WATCH_VARIABLE);
 use Step::Tree qw(listed_in);
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
@@ -145,7 +145,6 @@ sub main {
     }
     forward_signals();
     mkdir $state, 0700;
-    symlink '../' . SHARED_SLOTS_FILE, "$state/" . SLOTS_FILE;
     describe_allocation(HOST_FILE, $plan);
     store(ALLOCATION_FILE, @{ $plan->{allocation} });
     $ENV{SURESTATE_SCRIPTS} = $scripts;

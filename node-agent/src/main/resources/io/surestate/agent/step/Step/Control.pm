@@ -39,8 +39,8 @@ sub main {
         return 2;
     }
     my $by_user = $step !~ /[.]/;
-    my @ids = $by_user ? map { "$ENV{SURESTATE_GROUP}.$_$ENV{SURESTATE_INDEX}.$step" } OWNED_INDEX_PREFIX, '' : $step;
-    my ($directory) = grep { !$by_user || -e join('/', $_, RUNNING_FILE) } map { step_directory($_) } @ids or return 1;
+    my $directory = step_directory($by_user ? "$ENV{SURESTATE_GROUP}." . OWNED_INDEX_PREFIX . "$ENV{SURESTATE_INDEX}.$step" : $step);
+    return 1 if $by_user && !-e join '/', $directory, RUNNING_FILE;
     # The request may arrive before the plan.
     mkdir $directory, 0700 if !$by_user;
     log_step($words[0], $step, @words[ 1 .. $#words ]) if $by_user && $words[0] ne 'signal';

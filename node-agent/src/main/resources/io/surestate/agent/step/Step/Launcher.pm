@@ -148,6 +148,10 @@ sub exec_rank {
     }
     my @words = $self->enter_container(@{ $rank->{word} // $self->{plan}{word} });
     @ENV{ keys %{$_} } = values %{$_} for $extra{variables} // ();
+    delete $ENV{SLURM_STEP_ID} if $self->{plan}{'no-step-id'};
+    for my $program (@{ $self->{plan}{'no-step-id-beside'} // [] }) {
+        delete $ENV{SLURM_STEP_ID} if grep { -x "$_/$program" } $words[0] =~ m{(.*)/}, split /:/, $ENV{PATH};
+    }
     no warnings 'exec';
     exec { $words[0] } @words;
     # Slurm's srun looks in the working directory after PATH.

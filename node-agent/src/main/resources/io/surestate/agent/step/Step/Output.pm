@@ -15,9 +15,8 @@ use constant { TERMINAL_BYTES => 1 << 17, F_GETPIPE_SZ => 1032 };
 # while a reader takes nothing.
 sub new {
     my ($class, $pmi, $plan, $on_stall) = @_;
-    my $on_terminal = $plan->{unbuffered} && $plan->{'unbuffer-on-terminal'};
-    require Step::Pty if $on_terminal;
-    return bless { pmi => $pmi, unbuffered => $plan->{unbuffered}, on_terminal => $on_terminal, streams => [], printed_at => 0,
+    require Step::Pty if $plan->{unbuffered};
+    return bless { pmi => $pmi, unbuffered => $plan->{unbuffered}, streams => [], printed_at => 0,
         on_stall => $on_stall, messages => [], exit_poll_seconds => 0 }, $class;
 }
 
@@ -33,7 +32,7 @@ sub open_stream {
         open $to, '>>', $path or fail("$path: $!");
         push @{ $self->{files} }, [ $to, $path ];
     }
-    my ($from, $end) = $self->{on_terminal} && $kind eq 'output' ? Step::Pty::open_pair() : ();
+    my ($from, $end) = $self->{unbuffered} && $kind eq 'output' ? Step::Pty::open_pair() : ();
     if (!$from) {
         pipe $from, $end or fail("pipe: $!");
     }

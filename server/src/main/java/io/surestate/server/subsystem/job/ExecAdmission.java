@@ -67,10 +67,7 @@ final class ExecAdmission {
         int cores = state.allocation(task.getNode(), task.getAllocationId())
                 .map(allocation -> allocation.getClaim().getCoresCount())
                 .orElse(0);
-        String agentVersion = state.node(task.getNode())
-                .map(entry -> entry.node().getStatus().getAgentVersion())
-                .orElse("");
-        return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId(), cores, agentVersion);
+        return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId(), cores);
     }
 
     /** A step makes an Exec for each of its nodes, so a named task is looked up, and only one without an allocation is searched for. */

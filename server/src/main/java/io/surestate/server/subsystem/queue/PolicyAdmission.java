@@ -6,7 +6,6 @@ import io.surestate.api.Names;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.field.MinRunTimes;
 import io.surestate.api.limits.SchedulingLimits;
-import io.surestate.api.slurm.SlurmEditions;
 import io.surestate.api.v1.AutoSizes;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Tenant;
@@ -69,10 +68,9 @@ final class PolicyAdmission {
         Problems.require(DomainWaits.problem(requested.getDomainWaitMillis()));
         Problems.require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
         Problems.require(MinRunTimes.problem(requested.getMinRunMillis()));
-        if (requested.hasSlurmEdition()) {
-            Problems.range("slurmEdition", requested.getSlurmEdition(), SlurmEditions.FIRST, SlurmEditions.NEWEST);
-        }
         return requested.toBuilder()
+                .clearStrictSlurm()
+                .clearSlurmEdition()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();
     }

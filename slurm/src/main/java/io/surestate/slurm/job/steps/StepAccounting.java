@@ -9,10 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Builds the lines of sacct with those of steps, which it shows in strict Slurm mode, with {@code --steps}, or for ids such as
- * {@code 17.0}.
- */
+/** Builds the lines of sacct with those of steps. */
 public final class StepAccounting {
     /** Other fields of the job are empty on the line of a step. */
     private static final Set<String> OF_JOB = Set.of("account", "cluster");
@@ -84,8 +81,7 @@ public final class StepAccounting {
     /** Usage is measured by node, and Slurm's is by task. So a step without a script needs to be alone, with one task on each node. */
     private static boolean isWholeJob(StepRow row, List<StepRow> steps) {
         return row.isBatch()
-                || (row.job().cluster().mode().fillsUsageFields()
-                        && steps.size() == 1
+                || (steps.size() == 1
                         && row.step().getTasks() == row.job().nodeCount()
                         && row.step().getNodeCount() == row.job().nodeCount());
     }

@@ -135,8 +135,7 @@ public final class StepRequests {
         int code = exitCode(session, start.build());
         // The end of the step may end the job, and this command with it.
         if (code > 1 && code <= StepProtocol.SIGNAL_BASE) {
-            throw CliException.refused(
-                    "step " + id + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
+            throw CliException.refused("step " + id + ": not reached (expected: a job of sbatch)");
         }
         return code != 1;
     }

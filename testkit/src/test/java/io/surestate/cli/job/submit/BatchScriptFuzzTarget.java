@@ -43,11 +43,6 @@ public final class BatchScriptFuzzTarget implements SbatchJob.ClusterFacts {
     }
 
     @Override
-    public int featureLevel() {
-        return 8;
-    }
-
-    @Override
     public List<String> jobsNamed(String name) {
         return List.of();
     }

@@ -25,7 +25,7 @@ sub main {
 
 # Returns what the agent says about the image and the node's drivers.
 sub read_description {
-    my $descriptor = delete $ENV{SURESTATE_CONTAINER_FD} // die "the request for an image was lost (expected: servers of version 0.4.0 or newer)\n";
+    my $descriptor = delete $ENV{SURESTATE_CONTAINER_FD} // die "the request for an image was lost\n";
     open my $file, '<&=', $descriptor or die "descriptor $descriptor: $!\n";
     return by_kind(read_fields($file), fields_in(task_directory() . '/' . STEP_FIELDS_FILE));
 }

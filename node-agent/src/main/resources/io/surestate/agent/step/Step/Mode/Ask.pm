@@ -8,8 +8,6 @@ sub main {
     my (undef, $directory, $request) = @_;
     socket my $owner, AF_UNIX, SOCK_STREAM, 0 or return 1;
     chdir $directory->path('../..') or return 1;
-    # An empty answer says that the job has no owner, as after the downgrade that surestate-slurm describes.
-    return 0 if -f '../../../lib/slurm/srun' && (stat _)[10] >= ((stat '.surestate-owner')[9] // 0);
     connect $owner, pack_sockaddr_un('.surestate-owner') or return 1;
     syswrite $owner, "$request\n";
     print scalar(readline $owner) // return 1;

@@ -6,7 +6,7 @@ use warnings;
 use Fcntl qw(LOCK_EX LOCK_NB LOCK_SH LOCK_UN O_CREAT O_RDWR S_IFIFO);
 use Linux qw(AT_FDCWD);
 use Step::Job qw(fail);
-use Step::Process qw(KILLED POLL_SECONDS READ_BYTES TERMINATED pause read_input ready);
+use Step::Process qw(KILLED POLL_SECONDS TERMINATED pause read_input ready);
 use Step::Protocol qw(CHUNKS_MARKER INPUT_FILE PLAN_FILE);
 use Step::Supervisor;
 use Syscalls qw(call try_call);
@@ -26,7 +26,6 @@ sub main {
     try_call(mknodat => AT_FDCWD, $directory->path($_), S_IFIFO | 0600, 0) for qw(out err);
     $self->{pipes} = [ map { [ $self->open_file($_) ] } qw(out err) ];
     $self->start_daemon($plan, $input);
-    # An srun of 0.6.0 or older does not ask for chunks.
     @{$self}{qw(wanted chunk_bytes)} = $plan =~ /\Aoutput-chunks (\d+) (\d+)\0/;
     return $self->relay;
 }
@@ -77,12 +76,12 @@ sub relay {
     my ($self) = @_;
     my ($directory, $lock) = ($self->{directory}, $self->open_file(lock => O_CREAT));
     local $| = 1;
-    print "\0", CHUNKS_MARKER, "\0" if $self->{chunk_bytes};
+    print "\0", CHUNKS_MARKER, "\0";
     while (!delete $self->{signalled} || await_job_stop($directory)) {
         # Standard input ends when the agent is gone.
         return KILLED if ready(read => 0, [ \*STDIN ]);
         my $ended = flock $lock, LOCK_SH | LOCK_NB;
-        next if $self->{chunk_bytes} ? $self->send_chunk : $self->send_plain;
+        next if $self->send_chunk;
         return $directory->load('status') // KILLED if $ended;
         ready(read => POLL_SECONDS, @{ $self->{pipes} }, map { [$_] } \*STDIN, $self->{daemon_end} // ());
     }
@@ -97,16 +96,7 @@ sub read_pipes {
     return @texts;
 }
 
-# Returns whether there was something to send, as send_chunk does.
-sub send_plain {
-    my ($self) = @_;
-    my ($output, $errors) = $self->read_pipes(READ_BYTES);
-    print $output;
-    print {*STDERR} $errors;
-    return length $output . $errors;
-}
-
-# srun acknowledges each chunk with one byte.
+# Returns whether there was something to send. srun acknowledges each chunk with one byte.
 sub send_chunk {
     my ($self) = @_;
     my $file = $self->{chunk_file} //= $self->open_file(chunk => O_CREAT);

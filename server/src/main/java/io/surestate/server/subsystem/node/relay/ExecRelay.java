@@ -9,7 +9,6 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.StepExec;
-import io.surestate.api.step.StepVariable;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.ExecOutput;
@@ -70,7 +69,7 @@ public final class ExecRelay {
         record Elsewhere(Channel leader) implements Destination {}
 
         /** Run in this task's allocation. */
-        record OnNode(String node, String allocationId, int cores, String agentVersion) implements Destination {}
+        record OnNode(String node, String allocationId, int cores) implements Destination {}
     }
 
     /**
@@ -180,7 +179,7 @@ public final class ExecRelay {
                     .setExec(ExecOrder.newBuilder()
                             .setStreamId(id)
                             .setAllocationId(allocation.allocationId())
-                            .setStart(StepVariable.forAgent(start, allocation.agentVersion())))
+                            .setStart(start))
                     .build();
             orders.send(
                     allocation.node(),

@@ -147,7 +147,7 @@ final class DesiredTasks {
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
                 .map(task -> ReplicaTasks.complete(
                         rankCache.state(), entry.job(), task, desired(entry, rankCache, task, allocation)))
-                .map(task -> TaskEditions.forStart(rankCache.state().meta(), task))
+                .map(task -> SlurmModeVariables.forStart(rankCache.state(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
                         : forStart(

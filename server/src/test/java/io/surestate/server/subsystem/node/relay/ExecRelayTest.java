@@ -24,8 +24,7 @@ class ExecRelayTest {
     private final Recorded<ExecRequest> toAgent = new Recorded<>();
     private final ExecRelay relay = new ExecRelay((node, order, undelivered) -> {}, "s");
     private final StreamObserver<ExecRequest> caller = relay.open(
-            toCaller,
-            start -> CompletableFuture.completedFuture(new ExecRelay.Destination.OnNode("n", "a", 1, "0.7.0")));
+            toCaller, start -> CompletableFuture.completedFuture(new ExecRelay.Destination.OnNode("n", "a", 1)));
     private final StreamObserver<ExecOutput> agent = relay.receive(toAgent);
     private final ExecOutput.Builder output = ExecOutput.newBuilder().setStreamId("s-1");
 
@@ -49,7 +48,7 @@ class ExecRelayTest {
             relay.open(
                             answers,
                             start -> CompletableFuture.completedFuture(
-                                    new ExecRelay.Destination.OnNode(node, "on-" + node, 2, "0.7.0")))
+                                    new ExecRelay.Destination.OnNode(node, "on-" + node, 2)))
                     .onNext(ExecRequest.newBuilder()
                             .setStart(ExecStart.newBuilder().addAllCommand(List.of(command)))
                             .build());
