@@ -615,7 +615,7 @@ spec:
                   description: "Other jobs to wait for. Default: none."
                   type: object
                   properties:
-                    after: {description: "Wait until these jobs have started or finished. `NAME+30` waits for 30 minutes more, from feature level 10. Default: none.", type: array, items: {type: string}}
+                    after: {description: "Wait until these jobs have started or finished. `NAME+30` waits for 30 minutes more. Default: none.", type: array, items: {type: string}}
                     afterOk: {description: "Wait until these jobs have succeeded. Default: none.", type: array, items: {type: string}}
                     after_ok: {description: "This is another spelling of afterOk.", type: array, items: {type: string}}
                     afterAny: {description: "Wait until these jobs have finished in any way. Default: none.", type: array, items: {type: string}}
@@ -634,7 +634,7 @@ spec:
                     indices: {description: "Indices of the elements, such as `0-9999` or `1,3,10-20:2`: at most 100,000, from 0 to 4,000,000. Required.", type: string}
                     maxRunning: {description: "Maximum number of elements that run at once. Default: 0, no limit.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     max_running: {description: "This is another spelling of maxRunning.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
-                    succeedOnAny: {description: "The array succeeds if any element does, once all have ended. After the first success, elements that fail are not retried. Ignored below feature level 8. Default: false, all elements must succeed.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                    succeedOnAny: {description: "The array succeeds if any element does, once all have ended. After the first success, elements that fail are not retried. Default: false, all elements must succeed.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     succeed_on_any: {description: "This is another spelling of succeedOnAny.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 annotations: {description: "Up to 64 notes for people and tools, with keys as for labels and 16,384 characters in total. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
                 held: {description: "Do not start the job until it is released. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
@@ -654,7 +654,7 @@ spec:
                 stop_grace: {description: "This is another spelling of stopGrace.", type: string}
                 trusted: {description: "Run only on nodes with a valid attestation verdict, and give the job's secrets to no others. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 classification:
-                  description: "Set by the server from feature level 8. In a submission with `type: BATCH` it only says what was stated, so that a printed job can be submitted again. Default: none."
+                  description: "Set by the server. In a submission with `type: BATCH` it only says what was stated, so that a printed job can be submitted again. Default: none."
                   type: object
                   properties:
                     type: {description: "The type whose rules apply. Default: the job's `type`. Values: AI_TRAINING, HPC, BATCH, SERVICE, INFERENCE.", type: string, pattern: '(?i)^(AI_TRAINING|HPC|BATCH|SERVICE|INFERENCE)$'}
@@ -696,7 +696,7 @@ spec:
                   properties:
                     interval: {type: string}
                 ports: {description: "At most 256 names of ports that are reserved on each node of the job: DNS labels, such as `gcs`, which tasks find as `SURESTATE_PORT_GCS`. Default: none.", type: array, items: {type: string}}
-                class: {description: "The job class that is its partition. Of several, separated by commas, it waits in the first that admits it, and from feature level 11 starts in whichever of those can run it first. An admin can give `none`. Default: the default partition, if the cluster has classes.", type: string}
+                class: {description: "The job class that is its partition. Of several, separated by commas, it waits in the first that admits it, and starts in whichever of those can run it first. An admin can give `none`. Default: the default partition, if the cluster has classes.", type: string}
                 qos: {description: "The job class that is its QOS. Default: the default QOS, if there is one.", type: string}
                 minTimeLimit: {description: "When the job starts, its time limit may be lowered to no less than this, so that it meets its deadline or starts earlier; 1s to `timeLimit`. Default: it is never lowered.", type: string}
                 min_time_limit: {description: "This is another spelling of minTimeLimit.", type: string}

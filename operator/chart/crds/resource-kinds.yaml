@@ -53,7 +53,7 @@ spec:
                 preempt_lower_priority: {description: "This is another spelling of preemptLowerPriority.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 limits:
-                  description: "Needs feature level 8."
+                  description: "Limits on the jobs that one tenant submits. An absent field is inherited from the nearest ancestor that has it, and then from the cluster's settings; where none has it, there is no limit."
                   type: object
                   properties:
                     maxPendingJobs: {description: "Jobs that may be pending at once, counting each element of an array; 0 to 1000000000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
@@ -67,7 +67,7 @@ spec:
                     maxTimeLimit: {description: "The longest time limit of a job; 1s to 3650d, or 0 for no maximum.", type: string}
                     max_time_limit: {description: "This is another spelling of maxTimeLimit.", type: string}
                 idlePolicy:
-                  description: "Absent = that of the nearest ancestor that has one. Needs feature level 8."
+                  description: "Absent = that of the nearest ancestor that has one."
                   type: object
                   properties:
                     warnAfter: {description: "A job that has been idle for so long is warned; 1s to 365d.", type: string}
@@ -83,22 +83,22 @@ spec:
                     cancelAfter: {type: string}
                     cancel_after: {type: string}
                 network:
-                  description: "Isolates all jobs that it and its descendants submit. Its `allow` adds to theirs. Needs feature level 8."
+                  description: "Isolates all jobs that it and its descendants submit. Its `allow` adds to theirs."
                   type: object
                   properties:
                     isolate: {description: "The job's tasks reach only each other, the nodes' name servers, the cluster's servers and what `allow` names. Nothing else reaches them. Default: false, unless the tenant is isolated.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     allow: {description: "At most 64 further destinations: a host name, an IP address or a subnet, with an optional port or range, such as `s3.example.org:443`, `10.2.0.0/16` or `[fd00::/64]:9000-9100`. Only with `isolate`. Default: none.", type: array, items: {type: string}}
-                autoSize: {description: "Amounts that are learned for its jobs, up to their requests. Empty = those of the nearest ancestor that names any. Needs feature level 8. Values: MEMORY, CPU, SHARE, NONE.", type: array, items: {type: string, pattern: '(?i)^(MEMORY|CPU|SHARE|NONE)$'}}
+                autoSize: {description: "Amounts that are learned for its jobs, up to their requests. Empty = those of the nearest ancestor that names any. Values: MEMORY, CPU, SHARE, NONE.", type: array, items: {type: string, pattern: '(?i)^(MEMORY|CPU|SHARE|NONE)$'}}
                 auto_size: {description: "This is another spelling of autoSize.", type: array, items: {type: string, pattern: '(?i)^(MEMORY|CPU|SHARE|NONE)$'}}
-                preallocate: {description: "Nodes are kept free ahead of its recurring jobs, within its guarantee. Not inherited. Needs feature level 8.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                preallocate: {description: "Nodes are kept free ahead of its recurring jobs, within its guarantee. Not inherited.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 members:
-                  description: "Who belongs to it when they log in to a login host. Not inherited. Needs feature level 10."
+                  description: "Who belongs to it when they log in to a login host. Not inherited."
                   type: object
                   properties:
                     groups: {description: "Names of groups, exactly as `id -Gn` prints them; at most 1,000.", type: array, items: {type: string}}
                     accounts: {description: "Names of accounts; at most 1,000.", type: array, items: {type: string}}
                 pastUsage:
-                  description: "Usage from before this cluster, which counts towards fair share; at most 10,000 entries. Needs feature level 10."
+                  description: "Usage from before this cluster, which counts towards fair share; at most 10,000 entries."
                   type: array
                   items:
                     type: object
@@ -413,7 +413,7 @@ spec:
                 allow_missing_crl: {description: "This is another spelling of allowMissingCrl.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 minLaunchTcb:
-                  description: "SEV-SNP: the lowest security versions under which the guest may have been launched. Needs feature level 9. Default: any."
+                  description: "SEV-SNP: the lowest security versions under which the guest may have been launched. Default: any."
                   type: object
                   properties:
                     bootloader: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -430,11 +430,11 @@ spec:
                     snp: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     microcode: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     fmc: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
-                requireAliasCheck: {description: "SEV-SNP: the firmware must have checked that no two addresses reach the same memory. Needs feature level 9. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                requireAliasCheck: {description: "SEV-SNP: the firmware must have checked that no two addresses reach the same memory. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 require_alias_check: {description: "This is another spelling of requireAliasCheck.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
-                launchMitigations: {description: "SEV-SNP: bits of the mitigation vector, each 0 to 63, that were set when the guest was launched. Needs feature level 9. Default: none.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
+                launchMitigations: {description: "SEV-SNP: bits of the mitigation vector, each 0 to 63, that were set when the guest was launched. Default: none.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
                 launch_mitigations: {description: "This is another spelling of launchMitigations.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
-                currentMitigations: {description: "SEV-SNP: bits of the mitigation vector, each 0 to 63, that are set now. Needs feature level 9. Default: none.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
+                currentMitigations: {description: "SEV-SNP: bits of the mitigation vector, each 0 to 63, that are set now. Default: none.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
                 current_mitigations: {description: "This is another spelling of currentMitigations.", type: array, items: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}}
             status:
               type: object
@@ -1007,10 +1007,10 @@ spec:
                     running_jobs: {description: "This is another spelling of runningJobs.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     submittedJobs: {description: "Jobs that wait or run; further ones are refused. Default: no limit.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     submitted_jobs: {description: "This is another spelling of submittedJobs.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
-                exclusive: {description: "Each task of its jobs gets a whole node, with all cores, memory and devices. Needs feature level 11. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
-                domainWait: {description: "For a job that states none; 0s to 365d. Needs feature level 12. Default: that of the cluster.", type: string}
+                exclusive: {description: "Each task of its jobs gets a whole node, with all cores, memory and devices. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                domainWait: {description: "For a job that states none; 0s to 365d. Default: that of the cluster.", type: string}
                 domain_wait: {description: "This is another spelling of domainWait.", type: string}
-                minRunTime: {description: "Its jobs are not preempted until they have run this long; 0s to 365d. A QOS goes before a partition. Needs feature level 13. Default: that of the cluster.", type: string}
+                minRunTime: {description: "Its jobs are not preempted until they have run this long; 0s to 365d. A QOS goes before a partition. Default: that of the cluster.", type: string}
                 min_run_time: {description: "This is another spelling of minRunTime.", type: string}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
             status:

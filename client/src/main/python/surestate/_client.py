@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, cast
 from urllib.parse import quote
 
-from . import _listing, _streams
+from . import _streams
 from ._closable import Stop, Stream
 from ._errors import JobFailed
 from ._holds import Holds
@@ -177,7 +177,19 @@ class Client:
             "phases": phases,
             "namePrefix": prefix,
         }
-        return _listing.jobs(self._transport, query, _listing.NewerFilters(owner, since, until, summary))
+        filters: Json = {
+            "owners": owner,
+            "startMillis": since and max(0, round(since.timestamp() * 1000)),
+            "endMillis": until and max(1, round(until.timestamp() * 1000)),
+            "summary": summary,
+        }
+        query.update((name, value) for name, value in filters.items() if value)
+        while True:
+            page = self._transport.call("GET", "jobs", query)
+            yield from page["jobs"]
+            if "nextPageToken" not in page:
+                return
+            query["pageToken"] = page["nextPageToken"]
 
     def logs(
         self, job: str | Job, *, group: str = "", index: int = 0, stderr: bool = False, follow: bool = False

@@ -155,11 +155,7 @@ def _shut_down(socket: Socket) -> None:
 
 def _refusal(response: HTTPResponse, is_change: bool) -> SurestateError:
     if response.getheader("Content-Type") == "application/problem+json":
-        problem: Json = json.load(response)
-        # Servers of 0.2.0 pass on the bare gRPC status of a call to the leader that broke off.
-        if is_change and problem["code"] == "INTERNAL" and problem.get("detail") in ("UNKNOWN", "INTERNAL"):
-            problem.update(retryable=True, outcomeUnknown=True)
-        return SurestateError(problem)
+        return SurestateError(json.load(response))
     detail = f"HTTP {response.status} {response.reason} (expected: the HTTP API of a Surestate server)"
     # A proxy may have lost the server after passing the request on.
     lost = response.status >= 500

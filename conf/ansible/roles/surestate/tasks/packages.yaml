@@ -22,6 +22,14 @@
           | select('version', surestate_version, '>') | list == []
         fail_msg: This host has a newer version than {{ surestate_version }}. To downgrade, see docs/operate/upgrade.md.
 
+    - name: Check that a rolling upgrade is possible
+      ansible.builtin.assert:
+        quiet: true
+        that: >-
+          surestate_installed.stdout_lines | select('match', 'installed ') | map('replace', 'installed ', '')
+          | select('version', '0.8.0', '<') | list == [] or surestate_version is version('0.8.0', '<=')
+        fail_msg: Upgrade this host to 0.8.0 first. See docs/operate/upgrade.md.
+
     - name: Copy the packages
       ansible.builtin.copy:
         src: "{{ surestate_packages }}/{{ item }}"

@@ -20,17 +20,12 @@ _log = logging.getLogger("surestate.scheduler")
 _JOBS_MAX = 1000
 _CALL_SECONDS = 5.0
 _RETRY_SECONDS = 0.5
-_UNSUPPORTED_SECONDS = 10.0
 
 
 class Claims:
-    """It sends one request at a time. Only the scheduler's thread calls it.
-
-    supported: false while the cluster is too old to have turns.
-    """
+    """It sends one request at a time. Only the scheduler's thread calls it."""
 
     def __init__(self, scheduler: str, holder: str, connection: Connection, threads: Executor) -> None:
-        self.supported = True
         self._scheduler = scheduler
         self._holder = holder
         self._connection = connection
@@ -60,14 +55,9 @@ class Claims:
         self._threads.submit(self._connection.call, "Ledger/ReleaseHold", request, _CALL_SECONDS)
 
     def _send(self, request: messages.ClaimTurnsRequest) -> None:
-        pause = _RETRY_SECONDS
         try:
             self._due_revision = self._connection.call("Schedulers/ClaimTurns", request, _CALL_SECONDS).revision
-            self.supported = True
         except SurestateError as error:
-            if self.supported:
-                _log.info("no turns are claimed: %s", error)
-            if error.code in ("UNSUPPORTED", "ILLEGAL_STATE"):
-                self.supported, pause = False, _UNSUPPORTED_SECONDS
+            _log.info("no turns are claimed: %s", error)
         finally:
-            self._due_at = time.monotonic() + pause
+            self._due_at = time.monotonic() + _RETRY_SECONDS

@@ -45,7 +45,7 @@ class Clock:
 
     def run_millis(self, job: messages.Job) -> int:
         status = job.status
-        # A server below feature level 11 counts only the runs whose work was kept.
+        # A job that an earlier release has retried records only the runs whose work was kept.
         earlier = int(status.earlier_attempts_millis or status.productive_millis)
         if status.phase != _RUNNING:
             return earlier

@@ -19,7 +19,6 @@ _log = logging.getLogger("surestate.scheduler")
 _RENEW_SECONDS = 0.5
 _CALL_SECONDS = 2.0
 _CLOCK_SECONDS = 5.0
-_UNELECTED_SECONDS = 5.0
 _CONFIRM_SECONDS = 3.0
 
 
@@ -82,13 +81,7 @@ class Lease:
             self._clock_at = time.monotonic() + _CLOCK_SECONDS
         request = message("RenewLeaseRequest", scheduler=self._name, holder=self.holder, active=self._granted)
         request.with_reserved_nodes = True
-        try:
-            lease = self._connection.call("Schedulers/RenewLease", request, _CALL_SECONDS)
-        except SurestateError as error:
-            if error.code != "UNSUPPORTED":
-                raise
-            self._granted, self._active_until = True, time.monotonic() + _UNELECTED_SECONDS
-            return "is active, like every copy, because servers before 0.5.0 have no leases"
+        lease = self._connection.call("Schedulers/RenewLease", request, _CALL_SECONDS)
         self._granted = lease.granted
         self.reserved_nodes = frozenset(lease.reserved_nodes)
         self._active_until = time.monotonic() + lease.lease_millis / 1000 if lease.granted else 0

@@ -282,8 +282,7 @@ class Round:
         try:
             response = self._placer.place(job, nodes)
         except SurestateError as error:
-            why = "it needs servers of version 0.5.0" if error.code == "UNSUPPORTED" else error
-            self._failure = f"the built-in placer did not answer: {why}"
+            self._failure = f"the built-in placer did not answer: {error}"
             return self._failure
         if not response.HasField("gang"):
             return str(response.reason) or "it does not fit"

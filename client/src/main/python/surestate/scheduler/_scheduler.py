@@ -220,7 +220,7 @@ class Scheduler:
             self._round(Offer(_within_one_plan(jobs), Kind.TURN, reserved=self._lease.reserved_nodes), millis)
         pending = [job for job in ready if not job._moving]
         if pending or has_readings or self._clock.is_due(millis):
-            self._round(Offer(pending, Kind.WAITING if self._claims.supported else Kind.WITHOUT_QUEUE), millis)
+            self._round(Offer(pending, Kind.WAITING), millis)
         if self._clock.wake_millis:
             self._round_at = min(self._round_at, now + (self._clock.wake_millis - millis) / 1000)
 

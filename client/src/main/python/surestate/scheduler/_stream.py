@@ -19,7 +19,6 @@ REQUEST_BYTES_MAX = 32 << 10
 _MESSAGE_BYTES = 200 << 10
 _MESSAGE_COMMANDS = 1000
 _REOPEN_SECONDS = 1
-_UNSUPPORTED_SECONDS = 60
 
 # The field of each request that a stream can carry.
 FIELDS: dict[str, str] = {
@@ -88,7 +87,6 @@ class CommandStream:
             yield batch
 
     def _receive(self) -> None:
-        error: SurestateError | None = None
         try:
             for response in self._call:
                 self.ready = True
@@ -97,14 +95,14 @@ class CommandStream:
                         answer = self._waiting.pop(result.sequence, None)
                     if answer:
                         answer.put(result)
-        except grpc.RpcError as failure:
-            error = self._server.error(failure)
+        except grpc.RpcError:
+            # The callers repeat their commands as unary calls, which report the error.
+            pass
         finally:
             self.ready = False
             self.finish()
             with self._lock:
-                pause = _UNSUPPORTED_SECONDS if error and error.code == "UNSUPPORTED" else _REOPEN_SECONDS
-                self._reopen_at = time.monotonic() + pause
+                self._reopen_at = time.monotonic() + _REOPEN_SECONDS
                 for answer in self._waiting.values():
                     answer.put(None)
                 self._waiting.clear()

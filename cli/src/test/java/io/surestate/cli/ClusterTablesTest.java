@@ -77,15 +77,8 @@ class ClusterTablesTest {
     }
 
     @Test
-    void listsTheRulesOfInferenceFromLevelEight() {
-        cluster.alsoInStatus = GetStatusResponse.newBuilder()
-                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(7))
-                .build();
-        assertThat(run("rules", "list", "-o", "json").out()).contains("SERVICE").doesNotContain("INFERENCE");
-        cluster.alsoInStatus = GetStatusResponse.newBuilder()
-                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(8))
-                .build();
-        assertThat(run("rules", "list", "-o", "json").out()).contains("INFERENCE");
+    void listsTheRulesOfEveryType() {
+        assertThat(run("rules", "list", "-o", "json").out()).contains("SERVICE", "INFERENCE");
     }
 
     @Test

@@ -96,16 +96,6 @@ class ExportTest {
     }
 
     @Test
-    void warnsWhereTheServerIsTooOldToListThem() {
-        allocationsWithoutAJob();
-        cluster.replies.put(
-                ListHistoryRequest.class, FakeCluster.refusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "subject: empty"));
-        CommandRun run = CommandRun.of(cluster, "export", "--since", "1h");
-        assertThat(run.code()).isZero();
-        assertThat(run.err()).contains("not exported");
-    }
-
-    @Test
     void goesOnWithoutAJobThatIsPurgedMeanwhile() {
         allocationsWithoutAJob();
         cluster.jobs.add(

@@ -11,6 +11,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.JobFilters;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.AccountingGrpc;
@@ -25,6 +26,8 @@ import io.surestate.api.v1.ConfirmHoldRequest;
 import io.surestate.api.v1.ConfirmHoldResponse;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
+import io.surestate.api.v1.CordonNodesRequest;
+import io.surestate.api.v1.CordonNodesResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.FenceNodeRequest;
@@ -76,8 +79,12 @@ import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
+import io.surestate.api.v1.ListTenantsRequest;
+import io.surestate.api.v1.ListTenantsResponse;
 import io.surestate.api.v1.ListUsageRequest;
 import io.surestate.api.v1.ListUsageResponse;
+import io.surestate.api.v1.ListUsageSumsRequest;
+import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
@@ -108,6 +115,7 @@ import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
+import io.surestate.api.v1.UncordonNodesRequest;
 import io.surestate.api.v1.UnfreezeRequest;
 import io.surestate.api.v1.UnfreezeResponse;
 import io.surestate.api.v1.WatchGrpc;
@@ -267,6 +275,12 @@ public final class FakeCluster implements AutoCloseable {
 
     private final class FakeScheduling extends SchedulingGrpc.SchedulingImplBase {
         @Override
+        public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> caller) {
+            caller.onNext(ListTenantsResponse.getDefaultInstance());
+            caller.onCompleted();
+        }
+
+        @Override
         public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> caller) {
             caller.onNext(ListReservationsResponse.getDefaultInstance());
             caller.onCompleted();
@@ -279,7 +293,8 @@ public final class FakeCluster implements AutoCloseable {
             } else if (replies.containsKey(GetTopologyRequest.class)) {
                 scripted(request, caller, GetTopologyResponse.getDefaultInstance());
             } else {
-                super.getTopology(request, caller);
+                caller.onNext(GetTopologyResponse.getDefaultInstance());
+                caller.onCompleted();
             }
         }
     }
@@ -294,11 +309,12 @@ public final class FakeCluster implements AutoCloseable {
     private final class FakeAccounting extends AccountingGrpc.AccountingImplBase {
         @Override
         public void getHistoryReach(GetHistoryReachRequest request, StreamObserver<HistoryReach> caller) {
-            if (replies.containsKey(GetHistoryReachRequest.class)) {
-                scripted(request, caller, HistoryReach.getDefaultInstance());
-            } else {
-                super.getHistoryReach(request, caller);
-            }
+            scripted(request, caller, HistoryReach.getDefaultInstance());
+        }
+
+        @Override
+        public void listUsageSums(ListUsageSumsRequest request, StreamObserver<ListUsageSumsResponse> caller) {
+            scripted(request, caller, ListUsageSumsResponse.getDefaultInstance());
         }
 
         @Override
@@ -338,6 +354,11 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
+            if (replies.get(ListJobsRequest.class) instanceof ListJobsResponse page) {
+                requests.add(request);
+                answer(caller, filtered(request, page));
+                return;
+            }
             if (replies.containsKey(ListJobsRequest.class)) {
                 scripted(request, caller, ListJobsResponse.getDefaultInstance());
                 return;
@@ -351,7 +372,23 @@ public final class FakeCluster implements AutoCloseable {
             } else if (request.getIncludeFinished()) {
                 reply.addJobs(Samples.finishedJob());
             }
-            answer(caller, reply.build());
+            answer(caller, filtered(request, reply.build()));
+        }
+
+        /** Keeps the jobs that pass the filter, each with the state of its nodes, as a server does. */
+        private static ListJobsResponse filtered(ListJobsRequest request, ListJobsResponse page) {
+            ListJobsResponse.Builder kept =
+                    page.toBuilder().clearJobs().clearNodeStates().clearWaitReasons();
+            for (int i = 0; i < page.getJobsCount(); i++) {
+                if (JobFilters.of(request.getFilter()).test(page.getJobs(i))) {
+                    kept.addJobs(page.getJobs(i))
+                            .addNodeStatesValue(i < page.getNodeStatesCount() ? page.getNodeStatesValue(i) : 0);
+                    if (i < page.getWaitReasonsCount()) {
+                        kept.addWaitReasons(page.getWaitReasons(i));
+                    }
+                }
+            }
+            return kept.build();
         }
 
         @Override
@@ -438,6 +475,22 @@ public final class FakeCluster implements AutoCloseable {
                     request,
                     caller,
                     UncordonNodeResponse.newBuilder().setRevision(80).build());
+        }
+
+        @Override
+        public void cordonNodes(CordonNodesRequest request, StreamObserver<CordonNodesResponse> caller) {
+            scripted(
+                    request,
+                    caller,
+                    CordonNodesResponse.newBuilder().setRevision(79).build());
+        }
+
+        @Override
+        public void uncordonNodes(UncordonNodesRequest request, StreamObserver<CordonNodesResponse> caller) {
+            scripted(
+                    request,
+                    caller,
+                    CordonNodesResponse.newBuilder().setRevision(80).build());
         }
 
         @Override

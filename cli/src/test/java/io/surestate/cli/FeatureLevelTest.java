@@ -10,12 +10,8 @@ import io.surestate.api.v1.RaiseFeatureLevelRequest;
 import io.surestate.api.v1.RaiseFeatureLevelResponse;
 import io.surestate.api.v1.Server;
 import io.surestate.api.v1.ServerRole;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class FeatureLevelTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -38,32 +34,20 @@ class FeatureLevelTest {
         cluster.replies.put(
                 ListServersRequest.class,
                 ListServersResponse.newBuilder()
-                        .setFeatureLevel(1)
-                        .addServers(
-                                server("s2", ServerRole.SERVER_ROLE_FOLLOWER).setVersion("0.1.0"))
+                        .setFeatureLevel(13)
+                        .addServers(server("s2", ServerRole.SERVER_ROLE_FOLLOWER)
+                                .setVersion("0.8.0")
+                                .setNewestFeatureLevel(13))
                         .addServers(server("s1", ServerRole.SERVER_ROLE_LEADER)
-                                .setVersion("0.2.0")
-                                .setNewestFeatureLevel(2))
+                                .setVersion("0.9.0")
+                                .setNewestFeatureLevel(14))
                         .addServers(server("s3", ServerRole.SERVER_ROLE_UNREACHABLE))
                         .build());
         assertThat(run("cluster", "level").out())
-                .startsWith("Feature level: 1\n")
-                .containsSubsequence("s1", "0.2.0", "2", "s2", "0.1.0", "1", "s3", "unreachable");
+                .startsWith("Feature level: 13\n")
+                .containsSubsequence("s1", "0.9.0", "14", "s2", "0.8.0", "13", "s3", "unreachable");
         assertThat(run("cluster", "level", "-o", "json").out())
-                .contains("\"featureLevel\" : 1", "\"newestFeatureLevel\" : 2");
-    }
-
-    @Test
-    void aJobWithAPoolIsNotSentToServersThatWouldIgnoreIt() {
-        assertThat(run("job", "run", "--pool", "gpu", "--", "true").err()).contains("pools", "feature level 8");
-        assertThat(cluster.submitted).isEmpty();
-    }
-
-    @Test
-    void aPolicyWithLaunchRulesIsNotSentToServersThatWouldIgnoreThem(@TempDir Path directory) throws IOException {
-        Path file =
-                Files.writeString(directory.resolve("snp.yaml"), "attestation: {name: snp, requireAliasCheck: true}");
-        assertThat(run("apply", "-f", file.toString()).err()).contains("older servers ignore", "feature level 9");
+                .contains("\"featureLevel\" : 13", "\"newestFeatureLevel\" : 14");
     }
 
     @Test

@@ -19,7 +19,7 @@ class HistoryTest {
 
     @BeforeEach
     void fill() {
-        status(2, HistoryLimits.newBuilder().setBytes(4L << 30));
+        status(HistoryLimits.newBuilder().setBytes(4L << 30));
     }
 
     @AfterEach
@@ -27,10 +27,9 @@ class HistoryTest {
         cluster.close();
     }
 
-    private void status(int level, HistoryLimits.Builder limits) {
+    private void status(HistoryLimits.Builder limits) {
         cluster.alsoInStatus = GetStatusResponse.newBuilder()
                 .setMeta(ClusterMeta.newBuilder()
-                        .setFeatureLevel(level)
                         .setFinishedJobs(77)
                         .setHistoryBytes(300L << 20)
                         .setHistoryLimits(limits))
@@ -49,11 +48,9 @@ class HistoryTest {
 
     @Test
     void theStatusSaysHowToLimitAClusterWithoutALimit() {
-        status(2, HistoryLimits.newBuilder());
+        status(HistoryLimits.newBuilder());
         assertThat(run("status").out())
                 .contains("77 finished jobs, no size limit; to set one: ssctl cluster history --max-size 4Gi");
-        status(1, HistoryLimits.newBuilder());
-        assertThat(run("status").out()).contains("ssctl cluster level --raise, then ssctl cluster history");
     }
 
     @Test
@@ -61,6 +58,7 @@ class HistoryTest {
         cluster.replies.put(SetHistoryLimitsRequest.class, SetHistoryLimitsResponse.getDefaultInstance());
         assertThat(run("cluster", "history", "--max-age", "90d").code()).isZero();
         assertThat(cluster.requests)
+                .filteredOn(SetHistoryLimitsRequest.class::isInstance)
                 .last()
                 .isInstanceOfSatisfying(
                         SetHistoryLimitsRequest.class,
@@ -71,6 +69,7 @@ class HistoryTest {
                                         .build()));
         assertThat(run("cluster", "history", "--max-size", "none").code()).isZero();
         assertThat(cluster.requests)
+                .filteredOn(SetHistoryLimitsRequest.class::isInstance)
                 .last()
                 .isInstanceOfSatisfying(
                         SetHistoryLimitsRequest.class,
@@ -95,13 +94,11 @@ class HistoryTest {
     void showsAndSetsWhetherDetailsGoFirst() {
         cluster.replies.put(SetHistoryLimitsRequest.class, SetHistoryLimitsResponse.getDefaultInstance());
         assertThat(run("cluster", "history").out()).containsPattern("Details first: +no");
-        assertThat(run("cluster", "history", "--details-first", "true").err()).contains("ssctl cluster level --raise");
-        assertThat(cluster.requests).noneMatch(SetHistoryLimitsRequest.class::isInstance);
 
-        status(11, HistoryLimits.newBuilder().setBytes(4L << 30));
+        status(HistoryLimits.newBuilder().setBytes(4L << 30));
         HistoryLimits.Builder on = HistoryLimits.newBuilder().setBytes(4L << 30).setDetailsFirst(true);
         run("cluster", "history", "--details-first", "true");
-        status(11, on);
+        status(on);
         assertThat(run("cluster", "history").out()).containsPattern("Details first: +yes");
         run("cluster", "history", "--max-size", "4Gi");
         run("cluster", "history", "--details-first", "false");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.CordonNodeRequest;
+import io.surestate.api.v1.CordonNodesRequest;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -28,6 +29,7 @@ import io.surestate.api.v1.Quarantine;
 import io.surestate.api.v1.ShareEnforcement;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.api.v1.UncordonNodeRequest;
+import io.surestate.api.v1.UncordonNodesRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +67,10 @@ class NodeCommandsTest extends CommandFixture {
         assertThat(run("node", "cordon", "node-a", "node-b", "--reason", "fan noise", "--request-id", "r")
                         .out())
                 .isEqualTo("node-a is cordoned, at revision 79\nnode-b is cordoned, at revision 79\n");
-        assertThat(cluster.requested(CordonNodeRequest.class).getReason()).isEqualTo("fan noise");
-        assertThat(cluster.requests.stream()
-                        .filter(CordonNodeRequest.class::isInstance)
-                        .map(request ->
-                                ((CordonNodeRequest) request).getHeader().getRequestId()))
-                .containsExactly("r", "r.1");
+        CordonNodesRequest both = cluster.requested(CordonNodesRequest.class);
+        assertThat(both.getNodesList()).containsExactly("node-a", "node-b");
+        assertThat(both.getReason()).isEqualTo("fan noise");
+        assertThat(both.getHeader().getRequestId()).isEqualTo("r");
         assertThat(run("node", "uncordon", "node-a").out()).isEqualTo("node-a is no longer cordoned, at revision 80\n");
         assertThat(cluster.requested(UncordonNodeRequest.class).getDrain()).isFalse();
         assertThat(run("node", "cordon").code()).isEqualTo(2);
@@ -319,8 +319,10 @@ class NodeCommandsTest extends CommandFixture {
         for (Object request : cluster.requests) {
             if (request instanceof CordonNodeRequest cordon) {
                 changed.add(cordon.getName() + " " + cordon.getReason());
-            } else if (request instanceof UncordonNodeRequest uncordon) {
-                changed.add(uncordon.getName());
+            } else if (request instanceof CordonNodesRequest cordon) {
+                cordon.getNodesList().forEach(node -> changed.add(node + " " + cordon.getReason()));
+            } else if (request instanceof UncordonNodesRequest uncordon) {
+                changed.addAll(uncordon.getNodesList());
             }
         }
         return changed;

@@ -6,8 +6,8 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
-import io.surestate.api.v1.ListUsageRequest;
-import io.surestate.api.v1.ListUsageResponse;
+import io.surestate.api.v1.ListUsageSumsRequest;
+import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.TaskState;
 import io.surestate.command.ExitCode;
@@ -88,18 +88,19 @@ class UsageCommandsTest {
     }
 
     @Test
-    void usageSumsJobsAndKeepsNamesTextInCsv() {
-        ListUsageResponse.Builder reply = ListUsageResponse.newBuilder().setIncomplete(true);
+    void usageAddsSumsAndKeepsNamesTextInCsv() {
+        ListUsageSumsResponse.Builder reply =
+                ListUsageSumsResponse.newBuilder().setCompleteFromMillis(4_000_000_000_000L);
         for (String user : List.of("ann", "=cmd(\"a\",1)", "1e5", "=cmd(\"a\",1)")) {
-            reply.addJobsBuilder()
-                    .setTenant("t")
-                    .setPrincipal(user)
-                    .setDeviceSecondsHeld(7_200)
-                    .setDeviceSecondsMeasured(3_600)
+            var sum = reply.addSumsBuilder();
+            sum.getKeyBuilder().setTenant("t").setUser(user);
+            sum.getAmountsBuilder()
+                    .setDeviceMillisHeld(7_200_000)
+                    .setDeviceMillisMeasured(3_600_000)
                     .setCpuEnergyJoules(3_600_000)
-                    .setDeviceSecondsUsed(1_800);
+                    .setDeviceMillisUsed(1_800_000);
         }
-        cluster.replies.put(ListUsageRequest.class, reply.build());
+        cluster.replies.put(ListUsageSumsRequest.class, reply.build());
 
         assertThat(out("usage")).contains("t 8.00 4.00 2.00");
         assertThat(out("usage --by user -o csv").lines())

@@ -114,7 +114,7 @@ final class Channels implements AutoCloseable {
     private ManagedChannel open(Endpoint endpoint) {
         return credentials
                 .configure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
-                .userAgent(Headers.CURRENT_USER_AGENT)
+                .userAgent(Headers.USER_AGENT)
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)

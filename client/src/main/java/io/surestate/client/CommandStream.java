@@ -37,7 +37,7 @@ final class CommandStream extends ClientCall.Listener<StreamCommandsResponse> {
         OPEN,
         /** It takes no more commands. */
         FINISHED,
-        /** The server does not offer it, or not to this caller now. */
+        /** The server does not offer it to this caller now. */
         REFUSED,
         BROKEN
     }

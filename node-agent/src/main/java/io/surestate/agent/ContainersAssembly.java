@@ -21,8 +21,8 @@ import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.registry.ImagePulls;
 import io.surestate.agent.registry.PullLeftovers;
 import io.surestate.agent.registry.RegistryImages;
-import io.surestate.api.AgentFeatures;
 import io.surestate.api.Names;
+import io.surestate.api.node.ContainerSteps;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.Quantity;
@@ -95,13 +95,12 @@ final class ContainersAssembly {
                 : Optional.of("containers.seccomp is set, and steps have only the built-in profile");
         if (problem.isEmpty()
                 || machine.getLabelsList().stream()
-                        .anyMatch(label -> label.getKey().equals(AgentFeatures.CONTAINER_STEPS))) {
+                        .anyMatch(label -> label.getKey().equals(ContainerSteps.LABEL))) {
             return machine;
         }
         LOG.info("srun outside a job starts a container for each task: {}", problem.get());
         return machine.toBuilder()
-                .addLabels(
-                        Label.newBuilder().setKey(AgentFeatures.CONTAINER_STEPS).setValue("false"))
+                .addLabels(Label.newBuilder().setKey(ContainerSteps.LABEL).setValue("false"))
                 .build();
     }
 

@@ -6,7 +6,7 @@ import io.surestate.api.v1.AttestationPolicy;
 public final class AttestationPolicies {
     private AttestationPolicies() {}
 
-    /** Whether it sets a field that needs feature level 9. */
+    /** Returns whether it has rules for the launch of a guest. */
     public static boolean hasLaunchRules(AttestationPolicy policy) {
         return policy.hasMinLaunchTcb()
                 || policy.getRequireAliasCheck()

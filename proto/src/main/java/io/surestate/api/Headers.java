@@ -23,11 +23,8 @@ public final class Headers {
     public static final Metadata.Key<String> ON_BEHALF_OF =
             Metadata.Key.of("surestate-on-behalf-of", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Begins the user agent of the Java client from 0.4.0, which takes kinds of job events that it does not know. */
-    public static final String CLIENT_USER_AGENT = "surestate-java";
-
-    /** Begins the user agent of the Java client from 0.5.0, and of servers. They also take kinds of conflicts that they do not know. */
-    public static final String CURRENT_USER_AGENT = CLIENT_USER_AGENT + "/0.5";
+    /** Begins the user agent of the Java client and of servers. Without it, servers of 0.8.0 leave out some kinds of events and conflicts. */
+    public static final String USER_AGENT = "surestate-java/1";
 
     private Headers() {}
 }

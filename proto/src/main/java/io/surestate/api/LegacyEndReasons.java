@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the reasons of releases before 0.4.0, whose agents and records have no end codes. Nothing else may decide by
+ * Reads the reasons in stored records that have no end code. Nothing else may decide by
  * such a text. The state machine uses this, so a change needs a feature level.
  */
 final class LegacyEndReasons {

@@ -67,7 +67,7 @@ public final class NodePools {
         return node.getNumaCount() > 0;
     }
 
-    /** Whether its template has a field that servers below feature level 9 ignore. */
+    /** Returns whether its template states more than the hardware of a node. */
     public static boolean hasExtendedTemplate(NodePool pool) {
         NodeTemplate template = pool.getTemplate();
         return template.getDomainsCount() > 0

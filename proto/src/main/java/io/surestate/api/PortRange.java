@@ -33,7 +33,7 @@ public record PortRange(int first, int last) {
                 Names.message(field, text, "two ascending ports from 1 to 65535 such as 20000-29999"));
     }
 
-    /** A gang's port unless another is reserved. Released agents compute the same, and apply depends on it: never change it. */
+    /** A gang's port unless another is reserved. Apply depends on it, so it must never change. */
     public int hashed(String jobUid, int attempt) {
         String name = jobUid + "/" + attempt;
         CRC32C crc = new CRC32C();

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The mail that sbatch asks for. It travels in an annotation, which servers with a mail program turn into notifications,
- * and which older servers ignore. Its value is {@code START,END alice@example.org,bob}; an empty recipient is the job's user.
+ * The mail that sbatch asks for. It travels in an annotation, which servers with a mail program turn into notifications.
+ * Its value is {@code START,END alice@example.org,bob}; an empty recipient is the job's user.
  */
 public final class SlurmMail {
     public static final String ANNOTATION = "slurm/mail";

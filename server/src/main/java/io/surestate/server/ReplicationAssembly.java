@@ -1,8 +1,11 @@
 package io.surestate.server;
 
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ListServersResponse;
+import io.surestate.api.v1.Server;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.LevelGuard;
 import io.surestate.server.api.Reads;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.config.ServerConfig;
@@ -91,6 +94,7 @@ final class ReplicationAssembly implements AutoCloseable {
                         memory,
                         meters,
                         log -> leaderCalls().notLeader(),
+                        this::voters,
                         this::fault),
                 consumer -> new RatisLog(
                         LogAssembly.settings(config, dataDir, memory),
@@ -173,6 +177,10 @@ final class ReplicationAssembly implements AutoCloseable {
                 core.applyLoop(), reads, core.log(), ratis()::newestSnapshot, checkpoints, Version.current());
     }
 
+    private CompletableFuture<List<Server>> voters() {
+        return servers.all().thenApply(ListServersResponse::getServersList);
+    }
+
     private void fault(Throwable cause) {
         membership.report(cause);
     }
@@ -204,7 +212,7 @@ final class ReplicationAssembly implements AutoCloseable {
         Optional<String> problem = joinState.waitsFor().or(ratis()::applyStall);
         return problem.<CompletableFuture<?>>map(
                         reason -> CompletableFuture.failedFuture(Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, reason)))
-                .orElseGet(() -> reads.linearizable());
+                .orElseGet(() -> reads.linearizable().thenAccept(LevelGuard::require));
     }
 
     /** The status line for systemd. */

@@ -4,6 +4,7 @@ import io.surestate.api.v1.BackupInfo;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.RestoreAssembly;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
@@ -38,7 +39,8 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         try {
             ServerConfig config = server.config();
-            BackupInfo backup = new RestoreAssembly(config).restore(file);
+            RestoreAssembly.Restored restored = new RestoreAssembly(config).restore(file);
+            BackupInfo backup = restored.backup();
             System.out.printf(
                     Locale.ROOT,
                     """
@@ -50,6 +52,12 @@ final class RestoreCommand implements Callable<Integer> {
                     backup.getRevision(),
                     config.dataDir(),
                     config.clusterId());
+            if (restored.featureLevel() < FeatureLevels.OLDEST_SERVED) {
+                System.err.println(
+                        "Warning: this version raises the feature level from " + restored.featureLevel() + " to "
+                                + FeatureLevels.OLDEST_SERVED
+                                + " when it starts, which cannot be undone. No rolling upgrade is possible from that level; see docs/operate/upgrade.md");
+            }
             return CommandLine.ExitCode.OK;
         } catch (ConfigException refused) {
             System.err.println("surestated: " + refused.getMessage());

@@ -159,10 +159,8 @@ public final class ServerAssembly implements AutoCloseable {
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         RemoteJobs remote = new RemoteJobs(regions);
         QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), remote, prediction::classify);
-        WebhookSubsystem webhooks = new WebhookSubsystem(
-                server,
-                new Destinations(config.webhooks(), Optional.ofNullable(config.mail())),
-                core::addApplyListener);
+        WebhookSubsystem webhooks =
+                new WebhookSubsystem(server, new Destinations(config.webhooks(), Optional.ofNullable(config.mail())));
         StallSubsystem stalls = new StallSubsystem(server, core.agents().telemetry());
         PowerSubsystem power = new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits());
         subsystems = List.of(

@@ -1,5 +1,6 @@
 package io.surestate.server;
 
+import io.surestate.api.v1.Server;
 import io.surestate.log.v1.InitCluster;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.controller.ClusterInit;
@@ -19,6 +20,7 @@ import io.surestate.server.replication.commit.GroupCommit;
 import io.surestate.server.replication.log.LogConsumer;
 import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.subsystem.cluster.LevelRaise;
 import io.surestate.server.subsystem.history.HistoryRetention;
 import io.surestate.server.subsystem.job.batch.JobController;
 import io.surestate.server.subsystem.node.session.AgentHub;
@@ -32,11 +34,13 @@ import io.surestate.statemachine.StateEngine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The server's logic between Raft log and gRPC, without threads: the owner drains the apply loop, runs the leader loop
@@ -58,6 +62,7 @@ public final class ServerCore {
      * @param memory how many bytes its parts may keep
      * @param applied sees every applied entry, beside the core's own parts
      * @param notLeader the error that a follower returns to agents
+     * @param voters asks every server that votes for its status
      * @param onFault called when this server has a fatal error
      */
     public record Environment(
@@ -73,6 +78,7 @@ public final class ServerCore {
             MemoryLimits memory,
             ApplyListeners applied,
             Function<ReplicatedLog, Refused> notLeader,
+            Supplier<CompletableFuture<List<Server>>> voters,
             Consumer<Throwable> onFault) {}
 
     private final ApplyLoop applyLoop;
@@ -139,6 +145,7 @@ public final class ServerCore {
         migration = new MigrationLoop(leading, scheduling, agents.telemetry(), at.migrationWorker());
         controllers = new ControllerManager(
                 leading,
+                new LevelRaise(commit, at.voters())::attempt,
                 List.of(
                         leading.proposals().controller(),
                         new ClusterInit(leading, at.init()),

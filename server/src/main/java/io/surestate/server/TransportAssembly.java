@@ -12,6 +12,7 @@ import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.access.oidc.OidcIssuer;
 import io.surestate.server.api.LeaderHeader;
+import io.surestate.server.api.LevelGuard;
 import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.config.ServerConfig;
@@ -66,6 +67,7 @@ final class TransportAssembly implements AutoCloseable {
                 CallOwner.recorder(),
                 new LeaderHeader(server.api().leader()),
                 new RestoreGuard(server.controllers().views()),
+                new LevelGuard(server.controllers().views()),
                 access.interceptor(),
                 requestMetrics);
         List<ServerServiceDefinition> services = Stream.concat(

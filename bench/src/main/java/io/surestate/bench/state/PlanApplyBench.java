@@ -178,7 +178,6 @@ public class PlanApplyBench {
                 1,
                 ++index,
                 LogEntry.newBuilder()
-                        .setFeatureLevel(1)
                         .setTerm(1)
                         .setTimeMillis(index)
                         .addCommands(command)

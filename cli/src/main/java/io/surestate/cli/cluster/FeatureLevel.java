@@ -86,6 +86,6 @@ public final class FeatureLevel extends ClusterCommand {
     private static String supported(Server server) {
         return server.getRole() == ServerRole.SERVER_ROLE_UNREACHABLE
                 ? "unreachable"
-                : Integer.toString(Math.max(1, server.getNewestFeatureLevel()));
+                : Integer.toString(server.getNewestFeatureLevel());
     }
 }

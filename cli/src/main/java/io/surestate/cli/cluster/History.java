@@ -27,7 +27,6 @@ import io.surestate.command.output.Resource;
 import io.surestate.command.output.Sizes;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.Quantity;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -109,8 +108,7 @@ public final class History extends ClusterCommand {
             return Optional.of(session.call(
                     AccountingGrpc.getGetHistoryReachMethod(), GetHistoryReachRequest.getDefaultInstance()));
         } catch (SurestateException refused) {
-            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED
-                    && refused.code() != ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+            if (refused.code() != ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
                 context.err().println("note: how far back the history goes is left out: " + refused.getMessage());
             }
             return Optional.empty();
@@ -120,14 +118,6 @@ public final class History extends ClusterCommand {
     private ClusterMeta limit(Session session, ClusterMeta present) {
         HistoryLimits.Builder limits = present.getHistoryLimits().toBuilder();
         if (detailsFirst != null) {
-            // An older server would store the field without knowing it.
-            if (detailsFirst == Truth.TRUE && present.getFeatureLevel() < FeatureLevels.USAGE_SUMS) {
-                throw CliException.refused("ILLEGAL_STATE: "
-                        + Names.message(
-                                "feature level",
-                                Integer.toString(present.getFeatureLevel()),
-                                FeatureLevels.USAGE_SUMS + " or higher; ssctl cluster level --raise"));
-            }
             limits.setDetailsFirst(detailsFirst == Truth.TRUE);
         }
         if (maxAge != null) {
@@ -180,11 +170,7 @@ public final class History extends ClusterCommand {
         known.ifPresent(reach -> table.row("Jobs in the last day:", reach.getJobsPerDay())
                 .row("Details:", extent(reach.getDetailsFromMillis()) + kept(reach.getDetailsKeptMillis()))
                 .row("Records:", extent(reach.getRecordsFromMillis()) + kept(reach.getRecordsKeptMillis()))
-                .row(
-                        "Sums of usage:",
-                        meta.getFeatureLevel() < FeatureLevels.USAGE_SUMS
-                                ? "not kept before feature level " + FeatureLevels.USAGE_SUMS
-                                : extent(reach.getSumsFromMillis())));
+                .row("Sums of usage:", extent(reach.getSumsFromMillis())));
         return table.toString();
     }
 
@@ -198,8 +184,7 @@ public final class History extends ClusterCommand {
     }
 
     private static String size(ClusterMeta meta) {
-        boolean counted = meta.getFeatureLevel() > 1 && meta.getHistoryUncountedBefore() == 0;
-        return counted ? Sizes.about(meta.getHistoryBytes()) : "not counted before feature level 2";
+        return meta.getHistoryUncountedBefore() == 0 ? Sizes.about(meta.getHistoryBytes()) : "not counted yet";
     }
 
     /** Formats the history size for {@code ssctl status}, with a hint if it is unlimited. */
@@ -208,9 +193,7 @@ public final class History extends ClusterCommand {
         if (limits.getBytes() > 0) {
             return size(meta) + " of " + Quantity.formatBytes(limits.getBytes());
         }
-        String how = meta.getFeatureLevel() > 1
-                ? "ssctl cluster history --max-size 4Gi"
-                : "ssctl cluster level --raise, then ssctl cluster history --max-size 4Gi";
-        return meta.getFinishedJobs() + " finished jobs, no size limit; to set one: " + how;
+        return meta.getFinishedJobs()
+                + " finished jobs, no size limit; to set one: ssctl cluster history --max-size 4Gi";
     }
 }

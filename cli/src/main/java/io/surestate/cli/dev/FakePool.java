@@ -9,7 +9,6 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
 import io.surestate.command.connect.Session;
 import io.surestate.manifest.hardware.FakeNodes;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -41,14 +40,6 @@ final class FakePool {
                         .setGpuMaxWatts(gpu.getMaxWatts())
                         .setGpuMinWatts(gpu.getMinWatts())
                         .setAttachesPools(true));
-        if (session.status().getMeta().getFeatureLevel() < FeatureLevels.BOOT_FAULTS) {
-            // The data directory is of an older release.
-            pool.getTemplateBuilder()
-                    .clearPower()
-                    .clearGpuMaxWatts()
-                    .clearGpuMinWatts()
-                    .clearAttachesPools();
-        }
         IntStream.range(0, nodes.count()).forEach(number -> pool.addNodes(FakeNodes.name(number)));
         session.call(
                 ConfigurationGrpc.getApplyResourcesMethod(),

@@ -3,7 +3,6 @@ package io.surestate.cli.doctor;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.ErrorCategory;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.FailingNode;
 import io.surestate.api.v1.ListFailingNodesRequest;
 import io.surestate.client.SurestateException;
@@ -18,7 +17,7 @@ final class FailureChecks {
 
     private FailureChecks() {}
 
-    /** Returns no finding if the server is too old, or has no quorum to read the history with. */
+    /** Returns no finding if the server has no quorum to read the history with. */
     static List<Finding> of(Session session, Observations seen) {
         if (seen.status().getLeaderId().isEmpty()) {
             return List.of();
@@ -31,8 +30,7 @@ final class FailureChecks {
                     .map(FailureChecks::finding)
                     .toList();
         } catch (SurestateException refused) {
-            return refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                            || refused.category() == ErrorCategory.ERROR_CATEGORY_UNAVAILABLE
+            return refused.category() == ErrorCategory.ERROR_CATEGORY_UNAVAILABLE
                     ? List.of()
                     : List.of(Finding.warning(CHECK, "the history was not checked: " + refused.getMessage(), ""));
         }

@@ -3,7 +3,6 @@ package io.surestate.cli.doctor;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.DiagnosticsGrpc;
 import io.surestate.api.v1.ErrorCategory;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetDiagnosticsRequest;
 import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.ListNodesRequest;
@@ -80,21 +79,11 @@ record Observations(
                 servers, status, diagnostics, nodes, Math.max(before - theirs, Math.min(0, after - theirs)), nodeLeads);
     }
 
-    /** Empty if the contacted server is too old to have any. */
     static List<ServerDiagnostics> diagnostics(Session session, String filesOf) {
-        try {
-            return session.call(
-                            DiagnosticsGrpc.getGetDiagnosticsMethod(),
-                            GetDiagnosticsRequest.newBuilder()
-                                    .setFilesOf(filesOf)
-                                    .build())
-                    .getServersList();
-        } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                return List.of();
-            }
-            throw refused;
-        }
+        return session.call(
+                        DiagnosticsGrpc.getGetDiagnosticsMethod(),
+                        GetDiagnosticsRequest.newBuilder().setFilesOf(filesOf).build())
+                .getServersList();
     }
 
     List<Server> reachable() {

@@ -4,7 +4,6 @@ import io.surestate.api.NameLists;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCategory;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.Tenant;
 import io.surestate.client.SurestateException;
@@ -47,8 +46,6 @@ final class PriorityChecks {
                     resources.stream().anyMatch(ConfigResource::hasJobclass));
         } catch (SurestateException refused) {
             return refused.category() == ErrorCategory.ERROR_CATEGORY_UNAVAILABLE
-                            || refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                            || refused.code() == ErrorCode.ERROR_CODE_INVALID_ARGUMENT
                     ? List.of()
                     : List.of(Finding.warning(CHECK, "the tenants were not checked: " + refused.getMessage(), ""));
         }

@@ -14,7 +14,7 @@ final class SchedulerChecks {
 
     private SchedulerChecks() {}
 
-    /** Returns no finding if no server leads, or if the leader is too old to report on its scheduler. */
+    /** Returns no finding if no server leads. */
     static List<Finding> of(Observations seen) {
         return seen.diagnostics().stream()
                 .filter(ServerDiagnostics::hasScheduler)

@@ -35,10 +35,7 @@ final class ServerChecks {
                 .filter(id -> servers.stream()
                         .noneMatch(server -> server.getServerId().equals(id))));
         if (!unchecked.isEmpty()) {
-            findings.add(Finding.warning(
-                    "servers",
-                    "not checked further: " + unchecked,
-                    "Upgrade servers that are older than 0.3.0; otherwise check their disks"));
+            findings.add(Finding.warning("servers", "not checked further: " + unchecked, "Check their disks"));
         }
         if (!servers.isEmpty()) {
             findings.addAll(

@@ -7,7 +7,6 @@ import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.LiveJobUsage;
-import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.cli.watch.WatchLoop;
@@ -238,10 +237,7 @@ public final class JobList extends ClusterCommand {
     private static List<JobRow> rows(ListJobsResponse page) {
         List<JobRow> jobs = new ArrayList<>();
         for (int i = 0; i < page.getJobsCount(); i++) {
-            // Older servers omit this field.
-            boolean hasNodeState = i < page.getNodeStatesCount();
-            jobs.add(new JobRow(
-                    page.getJobs(i), hasNodeState ? page.getNodeStates(i) : NodeState.NODE_STATE_UNSPECIFIED));
+            jobs.add(new JobRow(page.getJobs(i), page.getNodeStates(i)));
         }
         return jobs;
     }

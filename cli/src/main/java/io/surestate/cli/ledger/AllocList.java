@@ -7,7 +7,6 @@ import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.JobsGrpc;
-import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListAllocationsRequest;
 import io.surestate.api.v1.ListAllocationsResponse;
@@ -28,7 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,10 +79,7 @@ public final class AllocList extends ClusterCommand {
             filter.setJobUid(uid(session));
         }
         Owners owners = new Owners();
-        BiPredicate<String, List<Label>> selected = leases.test();
-        List<Allocation> held = allocations(session, filter.build(), owners).stream()
-                .filter(one -> selected.test(one.getPrincipal(), one.getLabelsList()))
-                .toList();
+        List<Allocation> held = allocations(session, filter.build(), owners);
         if (held.isEmpty() && !node.isEmpty()) {
             HistorySubject.requireNode(session, node);
         }

@@ -83,10 +83,8 @@ public final class Export extends ClusterCommand {
             export(session, ListJobsRequest.newBuilder().setSummary(true).build(), printer);
         }
         export(session, request, printer);
-        if (!ReleasedAllocations.each(
-                session, endedAfter, changes -> printer.next(allocation(changes), changes.get(0)::getId))) {
-            context.err().println("Allocations without a job were not exported: upgrade the servers to list them.");
-        }
+        ReleasedAllocations.each(
+                session, endedAfter, changes -> printer.next(allocation(changes), changes.get(0)::getId));
         return ExitCode.DONE;
     }
 

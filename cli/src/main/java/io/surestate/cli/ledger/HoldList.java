@@ -3,7 +3,6 @@ package io.surestate.cli.ledger;
 import io.surestate.api.v1.HeldGang;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
-import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListHoldsRequest;
 import io.surestate.api.v1.ListHoldsResponse;
@@ -19,7 +18,6 @@ import io.surestate.command.output.Table;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,9 +48,7 @@ public final class HoldList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        BiPredicate<String, List<Label>> selected = leases.test();
         List<Hold> holds = fetch(session, leases).stream()
-                .filter(hold -> selected.test(hold.getPrincipal(), hold.getLabelsList()))
                 .filter(hold -> all || hold.getState() == HoldState.HOLD_STATE_STANDING)
                 .toList();
         if (holds.isEmpty() && output.format() == OutputFormat.TABLE) {

@@ -1,12 +1,9 @@
 package io.surestate.cli.ledger;
 
-import io.surestate.api.LabelSelector;
-import io.surestate.api.v1.Label;
 import java.util.List;
-import java.util.function.BiPredicate;
 import picocli.CommandLine.Option;
 
-/** Holds the options that select holds and allocations. A server before 0.8.0 ignores them, so they are applied here too. */
+/** Holds the options that select holds and allocations.  */
 final class LeaseFilter {
     @Option(names = "--owner", paramLabel = "PRINCIPAL", description = "Only those of this principal.")
     private String owner = "";
@@ -24,11 +21,5 @@ final class LeaseFilter {
 
     List<String> conditions() {
         return conditions;
-    }
-
-    /** Returns the test of a principal and its labels. */
-    BiPredicate<String, List<Label>> test() {
-        LabelSelector selector = LabelSelector.of(conditions);
-        return (principal, labels) -> (owner.isEmpty() || owner.equals(principal)) && selector.matchesLabels(labels);
     }
 }

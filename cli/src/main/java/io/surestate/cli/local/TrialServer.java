@@ -64,8 +64,12 @@ public final class TrialServer implements AutoCloseable {
         return command.logTail();
     }
 
-    public void restore(Path backup) {
-        run("restore", backup.toString(), "--config", config.toString());
+    /** Returns the warnings of the server. */
+    public List<String> restore(Path backup) {
+        return run("restore", backup.toString(), "--config", config.toString())
+                .lines()
+                .filter(line -> line.startsWith("Warning: "))
+                .toList();
     }
 
     public ChildProcess start() {

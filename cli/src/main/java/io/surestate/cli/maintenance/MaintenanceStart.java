@@ -9,14 +9,12 @@ import io.surestate.cli.node.NodeSelection;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.cluster.DomainOption;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Values;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -88,7 +86,6 @@ public final class MaintenanceStart extends ClusterCommand {
         List<String> names =
                 nodes.stream().flatMap(list -> named(list).stream()).toList();
         pace.applyTo(maintenance, context.time().millis());
-        ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.MAINTENANCE, "for rolling maintenance");
         NodeSelection.Found found = NodeSelection.find(context, session, names, domains);
         List<Node> members = found.members();
         maintenance.addAllNodes(found.named());

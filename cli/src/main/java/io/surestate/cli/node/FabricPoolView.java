@@ -29,7 +29,7 @@ import java.util.Set;
  */
 record FabricPoolView(FabricPool pool, List<Domain> place, List<String> nodes) {
 
-    /** None if the servers are too old to have pools, or the caller may not read them. */
+    /** Returns none if the caller may not read them. */
     static List<FabricPool> list(Session session) {
         ListResourcesRequest request =
                 ListResourcesRequest.newBuilder().addKinds("fabricpool").build();
@@ -38,8 +38,7 @@ record FabricPoolView(FabricPool pool, List<Domain> place, List<String> nodes) {
                     .map(ConfigResource::getFabricpool)
                     .toList();
         } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+            if (refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
                 return List.of();
             }
             throw refused;

@@ -86,7 +86,7 @@ final class MemoryChecks {
                 Sizes.about(limitBytes),
                 visible.map(Sizes::about).orElse("not visible"),
                 visible.filter(bytes -> bytes <= limitBytes).isPresent(),
-                "Programs would size themselves for the whole node. Run an agent of 0.4.0 or newer, with drivers.controlGroups in use.");
+                "Programs would size themselves for the whole node. Run the agent with drivers.controlGroups in use.");
     }
 
     private static Comparison numa(TestedNode node, ProbeOutput output) {

@@ -1,7 +1,6 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
-import io.surestate.api.field.SettingLevel;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -9,7 +8,6 @@ import io.surestate.api.v1.SetQueueSettingsRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -22,7 +20,6 @@ import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.manifest.Quantity;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -98,17 +95,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
 
-        domainWait.ifPresent(given -> require(session, SettingLevel.DOMAIN_WAIT, "--domain-wait"));
-        maxDomainWait.ifPresent(given -> require(session, SettingLevel.MAX_DOMAIN_WAIT, "--max-domain-wait"));
-        minRunTime.ifPresent(given -> require(session, SettingLevel.MIN_RUN_TIME, "--min-run-time"));
-        Optional<String> needsLevel = userFairShare
-                .map(given -> "--user-fair-share")
-                .or(() -> limitExternalSchedulers.map(given -> "--limit-external-schedulers"));
-        if (needsLevel.isPresent() && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
-            throw CliException.refused("ILLEGAL_STATE: " + needsLevel.get()
-                    + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
-        }
-        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, minRunTime, needsLevel)
+        if (Stream.of(
+                        starvationLimit,
+                        halfLife,
+                        domainWait,
+                        maxDomainWait,
+                        minRunTime,
+                        userFairShare,
+                        limitExternalSchedulers)
                 .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
@@ -155,10 +149,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                         settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
-    }
-
-    private static void require(Session session, SettingLevel setting, String option) {
-        ClusterLevel.of(session.status().getMeta()).require(setting.level(), "for " + option);
     }
 
     private static long millis(String option, String text) {

@@ -1,7 +1,6 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.v1.PutTenantRequest;
-import io.surestate.api.v1.PutTenantResponse;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.command.CliContext;
@@ -112,28 +111,12 @@ public abstract class TenantPut extends ClusterCommand {
             throw CliException.usage(
                     "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --preallocate, --auto-size, --idle-policy or a limit)");
         }
-        PutTenantResponse done = session.call(
+        session.call(
                 create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
                 PutTenantRequest.newBuilder()
                         .setHeader(session.header(mutation.requestId()))
                         .setTenant(update.setName(name))
                         .build());
-        if (update.hasLimits() && !done.getTenant().hasLimits()) {
-            throw CliException.refused(
-                    "limits: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
-        }
-        if (update.getIdlePolicy().getWarnAfterMillis() > 0 && !done.getTenant().hasIdlePolicy()) {
-            throw CliException.refused(
-                    "idlePolicy: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
-        }
-        if (update.getPreallocate() && !done.getTenant().getPreallocate()) {
-            throw CliException.refused(
-                    "preallocate: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
-        }
-        if (update.getAutoSize().getAmountsCount() > 0 && done.getTenant().getAutoSizeCount() == 0) {
-            throw CliException.refused(
-                    "autoSize: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
-        }
         context.out().println("tenant " + name + (create ? " created" : " changed"));
         return ExitCode.DONE;
     }

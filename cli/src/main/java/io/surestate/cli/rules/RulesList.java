@@ -15,9 +15,7 @@ import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,9 +38,7 @@ public final class RulesList extends ClusterCommand {
         ClusterMeta meta = session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
                 .getMeta();
         Rules rules = Rules.of(meta.getRulesList());
-        List<TypeName> types = Arrays.stream(TypeName.values())
-                .filter(type -> type != TypeName.INFERENCE || meta.getFeatureLevel() >= FeatureLevels.JOB_TYPES)
-                .toList();
+        List<TypeName> types = List.of(TypeName.values());
         printer(output)
                 .many(
                         "rules",

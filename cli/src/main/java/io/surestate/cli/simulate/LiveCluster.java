@@ -50,7 +50,7 @@ final class LiveCluster {
                 }
                 batch.get().events().forEach(copy::add);
                 if (batch.get().kind() == WatchBatch.Kind.LIST_ENDS) {
-                    addPolicy(copy, meta);
+                    addPolicy(copy);
                     return copy.build(batch.get().revision(), batch.get().timeMillis());
                 }
             }
@@ -58,16 +58,12 @@ final class LiveCluster {
         throw CliException.refused("UNAVAILABLE: the list of the cluster ended early (expected: all of it)");
     }
 
-    private void addPolicy(ClusterCopy copy, ClusterMeta meta) {
-        if (ClusterCopy.mayHavePolicy(meta)) {
-            copy.addPolicy(
-                    session.call(SchedulingGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance())
-                            .getTenantsList(),
-                    session.call(
-                                    SchedulingGrpc.getListReservationsMethod(),
-                                    ListReservationsRequest.getDefaultInstance())
-                            .getReservationsList());
-        }
+    private void addPolicy(ClusterCopy copy) {
+        copy.addPolicy(
+                session.call(SchedulingGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance())
+                        .getTenantsList(),
+                session.call(SchedulingGrpc.getListReservationsMethod(), ListReservationsRequest.getDefaultInstance())
+                        .getReservationsList());
     }
 
     /**

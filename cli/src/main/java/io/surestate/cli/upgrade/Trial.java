@@ -54,7 +54,7 @@ record Trial(CliContext context, Connection connection, TrialServer server) {
 
     void run(Path backup) {
         step("restore", () -> {
-            server.restore(backup);
+            server.restore(backup).forEach(context.err()::println);
             return "all files match their checksums, and the state its digest";
         });
         ChildProcess first = server.start();

@@ -3,14 +3,11 @@ package io.surestate.cli.usage;
 import io.surestate.api.NameLists;
 import io.surestate.api.Words;
 import io.surestate.api.v1.AccountingGrpc;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ListUsageRequest;
 import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.UsageDimension;
-import io.surestate.client.SurestateException;
-import io.surestate.command.CliException;
 import io.surestate.command.PosixZone;
 import io.surestate.command.connect.Session;
 import io.surestate.command.job.UsageSums;
@@ -21,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Fills totals from the cluster's sums, or from its jobs if those are asked for or the server has no sums. Single use. */
+/** Fills totals from the cluster's sums, or from its jobs if those are asked for . Single use. */
 final class UsageReader {
     private final Session session;
     private final PeriodOptions.Period period;
@@ -38,17 +35,8 @@ final class UsageReader {
     void read(boolean subtenants) {
         if (totals.by().contains(Usage.Rows.JOB)) {
             readJobs();
-            return;
-        }
-        try {
+        } else {
             readSums(subtenants, false);
-        } catch (SurestateException refused) {
-            boolean jobsSuffice =
-                    !subtenants && List.of(Usage.Rows.TENANT, Usage.Rows.USER).containsAll(totals.by());
-            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED || !jobsSuffice) {
-                throw refused;
-            }
-            readJobs();
         }
     }
 
@@ -75,9 +63,6 @@ final class UsageReader {
                 .setLeases(leases);
         totals.by().forEach(key -> request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.name())));
         ListUsageSumsResponse sums = UsageSums.read(session, request);
-        if (leases && !sums.getLeases()) {
-            throw CliException.refused("UNSUPPORTED: --leases: given (expected: servers of 0.8.0 or newer)");
-        }
         sums.getSumsList().forEach(totals::add);
         if (sums.getHasPeers() && !leases) {
             visitJobs(page -> {});

@@ -180,7 +180,7 @@ class NodeResultTest {
         assertThat(PairOutcome.withoutRun(
                                 tested(),
                                 new DeviceInventory(List.of(), List.of(), Set.of()),
-                                new Privileges(13, true, Set.of()))
+                                new Privileges(true, Set.of()))
                         .orElseThrow())
                 .extracting(PairOutcome::result, PairOutcome::reason)
                 .containsExactly(PairSearch.Result.FAILED, fault);
@@ -229,20 +229,16 @@ class NodeResultTest {
 
     @Test
     void aCordonedNodeSaysWhyItIsSkipped() {
-        Privileges admin = new Privileges(12, true, Set.of(node.getName()));
+        Privileges admin = new Privileges(true, Set.of(node.getName()));
         node.getStatusBuilder()
                 .setState(NodeState.NODE_STATE_READY)
                 .getCordonBuilder()
                 .setDrain(true);
         assertThat(tested().unavailable(admin)).isEmpty();
-        assertThat(tested().unavailable(new Privileges(11, true, Set.of(node.getName())))
-                        .orElseThrow())
-                .contains("feature level 12", "undrain");
-        assertThat(tested().unavailable(new Privileges(12, false, Set.of(node.getName())))
+        assertThat(tested().unavailable(new Privileges(false, Set.of(node.getName())))
                         .orElseThrow())
                 .contains("role admin");
-        assertThat(tested().unavailable(new Privileges(12, true, Set.of("other")))
-                        .orElseThrow())
+        assertThat(tested().unavailable(new Privileges(true, Set.of("other"))).orElseThrow())
                 .contains("--include-cordoned");
         node.getStatusBuilder().getHealthBuilder().setRepairId(7);
         assertThat(tested().unavailable(admin).orElseThrow()).contains("in repair");

@@ -2,7 +2,6 @@ package io.surestate.client.scheduler;
 
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ClaimTurnsRequest;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ReleaseHoldRequest;
 import io.surestate.api.v1.SchedulersGrpc;
@@ -19,7 +18,6 @@ final class Claims {
     private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
     private static final Duration CALL_MAX = Duration.ofSeconds(5);
     private static final long RETRY_MILLIS = 500;
-    private static final long UNSUPPORTED_MILLIS = 10_000;
 
     private final String scheduler;
     private final String holder;
@@ -31,7 +29,6 @@ final class Claims {
     private volatile long dueRevision;
 
     private volatile long dueAt;
-    private volatile boolean supported = true;
 
     Claims(String scheduler, String holder, ClusterClient client, Executor threads, LongSupplier millis) {
         this.scheduler = scheduler;
@@ -39,11 +36,6 @@ final class Claims {
         this.client = client;
         this.threads = threads;
         this.millis = millis;
-    }
-
-    /** Returns false while the cluster is too old to have turns. */
-    boolean areSupported() {
-        return supported;
     }
 
     void sendChanges(Cache cache) {
@@ -70,21 +62,13 @@ final class Claims {
     }
 
     private void send(ClaimTurnsRequest request) {
-        long pause = RETRY_MILLIS;
         try {
             dueRevision = client.call(SchedulersGrpc.getClaimTurnsMethod(), request, CALL_MAX)
                     .getRevision();
-            supported = true;
         } catch (SurestateException failed) {
-            boolean tooOld = failed.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                    || failed.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;
-            if (supported) {
-                LOG.info("no turns are claimed: {}", failed.getMessage());
-            }
-            supported &= !tooOld;
-            pause = tooOld ? UNSUPPORTED_MILLIS : pause;
+            LOG.info("no turns are claimed: {}", failed.getMessage());
         } finally {
-            dueAt = millis.getAsLong() + pause;
+            dueAt = millis.getAsLong() + RETRY_MILLIS;
         }
     }
 

@@ -21,7 +21,7 @@ final class Clock {
 
     long runMillis(Job job) {
         JobStatus status = job.getStatus();
-        // A server below feature level 11 counts only the runs whose work was kept.
+        // A job that an earlier release has retried records only the runs whose work was kept.
         long earlier = status.getEarlierAttemptsMillis() > 0
                 ? status.getEarlierAttemptsMillis()
                 : status.getProductiveMillis();

@@ -26,7 +26,6 @@ final class Lease {
     private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
     private static final long RENEW_MILLIS = 500;
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
-    private static final long UNELECTED_MILLIS = 5_000;
     private static final long CONFIRM_MILLIS = 3_000;
     private static final String WAITS = "waits for the cluster: ";
 
@@ -124,22 +123,11 @@ final class Lease {
                 .setActive(granted)
                 .setWithReservedNodes(true)
                 .build();
-        RenewLeaseResponse lease;
-        try {
-            // The client forgets cluster time after a restore.
-            if (client.clusterTime().nowMillis().isEmpty()) {
-                var unused =
-                        client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), CALL_MAX);
-            }
-            lease = client.call(SchedulersGrpc.getRenewLeaseMethod(), request, CALL_MAX);
-        } catch (SurestateException failed) {
-            if (failed.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                throw failed;
-            }
-            granted = true;
-            activeUntil = millis.getAsLong() + UNELECTED_MILLIS;
-            return "is active, like every copy, because servers before 0.5.0 have no leases";
+        // The client forgets cluster time after a restore.
+        if (client.clusterTime().nowMillis().isEmpty()) {
+            var unused = client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), CALL_MAX);
         }
+        RenewLeaseResponse lease = client.call(SchedulersGrpc.getRenewLeaseMethod(), request, CALL_MAX);
         granted = lease.getGranted();
         reservedNodes = Set.copyOf(lease.getReservedNodesList());
         activeUntil = granted ? millis.getAsLong() + lease.getLeaseMillis() : 0;

@@ -5,7 +5,6 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -393,10 +392,7 @@ public final class Round {
         try {
             response = placer.place(job, names);
         } catch (SurestateException failed) {
-            failure = "the built-in placer did not answer: "
-                    + (failed.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                            ? "it needs servers of version 0.5.0"
-                            : failed.getMessage());
+            failure = "the built-in placer did not answer: " + failed.getMessage();
             return failure;
         }
         if (!response.hasGang()) {

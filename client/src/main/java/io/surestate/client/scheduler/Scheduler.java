@@ -300,7 +300,7 @@ public final class Scheduler {
         turns.values()
                 .forEach(jobs -> round(Offer.turn(cache, withinOnePlan(jobs), lease.reservedNodes()), clusterMillis));
         if (!pending.isEmpty() || hasReadings || clock.isDue(clusterMillis)) {
-            round(Offer.waiting(cache, pending, claims.areSupported()), clusterMillis);
+            round(Offer.waiting(cache, pending, true), clusterMillis);
         }
         if (clock.wakeMillis > 0) {
             roundAt = Math.min(roundAt, now + clock.wakeMillis - clusterMillis);

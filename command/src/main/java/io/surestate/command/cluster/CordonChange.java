@@ -20,7 +20,7 @@ import io.surestate.command.connect.Session;
 import java.util.List;
 import java.util.Optional;
 
-/** Cordons, drains or opens nodes, all in one commit. Below feature level 12 it sends a request for each node. */
+/** Cordons, drains or opens nodes, all in one commit.  */
 public record CordonChange(boolean closes, boolean drain, String reason, long deadlineMillis) {
 
     public static CordonChange cordon(String reason) {
@@ -47,47 +47,40 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
      * @param requestId is generated if it is empty
      */
     public void apply(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
-        Optional<CordonNodesResponse> reply = nodes.size() > 1 ? together(session, nodes, requestId) : Optional.empty();
-        if (reply.isEmpty()) {
-            oneByOne(session, nodes, requestId, listener);
+        RequestHeader header = session.header(requestId);
+        if (nodes.size() <= 1) {
+            nodes.forEach(node -> alone(session, node, header, listener));
             return;
         }
-        listener.ifPresent(present -> report(session, nodes, reply.get(), present));
-        if (reply.get().hasFirstRefusal()) {
-            ErrorDetail first = reply.get().getFirstRefusal();
+        CordonNodesResponse reply = together(session, nodes, header);
+        listener.ifPresent(present -> report(session, nodes, reply, present));
+        if (reply.hasFirstRefusal()) {
+            ErrorDetail first = reply.getFirstRefusal();
             throw CliException.refused(first.getCode().name().replace("ERROR_CODE_", "") + ": " + first.getMessage()
-                    + "; " + Words.counted(reply.get().getRefused(), "node") + " refused the change, and "
-                    + reply.get().getAccepted() + " accepted it");
+                    + "; " + Words.counted(reply.getRefused(), "node") + " refused the change, and "
+                    + reply.getAccepted() + " accepted it");
         }
     }
 
-    private Optional<CordonNodesResponse> together(Session session, List<String> nodes, String requestId) {
-        RequestHeader header = session.header(requestId);
-        try {
-            if (!closes) {
-                return Optional.of(session.call(
-                        NodesGrpc.getUncordonNodesMethod(),
-                        UncordonNodesRequest.newBuilder()
-                                .setHeader(header)
-                                .addAllNodes(nodes)
-                                .setDrain(drain)
-                                .build()));
-            }
-            return Optional.of(session.call(
-                    NodesGrpc.getCordonNodesMethod(),
-                    CordonNodesRequest.newBuilder()
+    private CordonNodesResponse together(Session session, List<String> nodes, RequestHeader header) {
+        if (!closes) {
+            return session.call(
+                    NodesGrpc.getUncordonNodesMethod(),
+                    UncordonNodesRequest.newBuilder()
                             .setHeader(header)
                             .addAllNodes(nodes)
-                            .setReason(reason)
                             .setDrain(drain)
-                            .setDeadlineAfterMillis(deadlineMillis)
-                            .build()));
-        } catch (SurestateException refused) {
-            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                throw refused;
-            }
-            return Optional.empty();
+                            .build());
         }
+        return session.call(
+                NodesGrpc.getCordonNodesMethod(),
+                CordonNodesRequest.newBuilder()
+                        .setHeader(header)
+                        .addAllNodes(nodes)
+                        .setReason(reason)
+                        .setDrain(drain)
+                        .setDeadlineAfterMillis(deadlineMillis)
+                        .build());
     }
 
     /** The reply has only counts, so the nodes show which of them accepted the change. */
@@ -118,34 +111,27 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
         }
     }
 
-    private void oneByOne(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
-        List<String> ids = NodeRequestIds.of(requestId, nodes.size());
-        for (int i = 0; i < nodes.size(); i++) {
-            String node = nodes.get(i);
-            RequestHeader header = session.header(ids.get(i));
-            if (closes) {
-                CordonNodeResponse reply = session.call(
-                        NodesGrpc.getCordonNodeMethod(),
-                        CordonNodeRequest.newBuilder()
-                                .setHeader(header)
-                                .setName(node)
-                                .setReason(reason)
-                                .setDrain(drain)
-                                .setDeadlineAfterMillis(deadlineMillis)
-                                .build());
-                listener.ifPresent(
-                        present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
-            } else {
-                UncordonNodeResponse reply = session.call(
-                        NodesGrpc.getUncordonNodeMethod(),
-                        UncordonNodeRequest.newBuilder()
-                                .setHeader(header)
-                                .setName(node)
-                                .setDrain(drain)
-                                .build());
-                listener.ifPresent(
-                        present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
-            }
+    private void alone(Session session, String node, RequestHeader header, Optional<Listener> listener) {
+        if (closes) {
+            CordonNodeResponse reply = session.call(
+                    NodesGrpc.getCordonNodeMethod(),
+                    CordonNodeRequest.newBuilder()
+                            .setHeader(header)
+                            .setName(node)
+                            .setReason(reason)
+                            .setDrain(drain)
+                            .setDeadlineAfterMillis(deadlineMillis)
+                            .build());
+            listener.ifPresent(present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
+        } else {
+            UncordonNodeResponse reply = session.call(
+                    NodesGrpc.getUncordonNodeMethod(),
+                    UncordonNodeRequest.newBuilder()
+                            .setHeader(header)
+                            .setName(node)
+                            .setDrain(drain)
+                            .build());
+            listener.ifPresent(present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.surestate.command.cluster;
 
-import io.surestate.api.NodeSummaries;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
@@ -11,7 +10,6 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.output.Resource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Fetches all nodes with their usage. */
 public final class NodeLists {
@@ -37,23 +35,23 @@ public final class NodeLists {
         return listed(session).nodes();
     }
 
-    /** Returns all nodes, ordered by name, {@link NodeSummaries#withoutHardware without their hardware}, which older servers send anyway. */
+    /** Returns all nodes, ordered by name, without their hardware. */
     public static List<Entry> withoutHardware(Session session) {
-        return listed(session, NodeFilter.newBuilder().setWithoutHardware(true).build(), NodeSummaries::withoutHardware)
+        return listed(session, NodeFilter.newBuilder().setWithoutHardware(true).build())
                 .nodes();
     }
 
     /** Returns at least one node for each combination of totals, pool and classes. */
     public static List<Entry> shapes(Session session) {
-        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build(), UnaryOperator.identity())
+        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build())
                 .nodes();
     }
 
     public static Listed listed(Session session) {
-        return listed(session, NodeFilter.getDefaultInstance(), UnaryOperator.identity());
+        return listed(session, NodeFilter.getDefaultInstance());
     }
 
-    private static Listed listed(Session session, NodeFilter filter, UnaryOperator<Node> kept) {
+    private static Listed listed(Session session, NodeFilter filter) {
         List<Entry> nodes = new ArrayList<>();
         long revision = 0;
         for (ListNodesResponse reply : session.pages(
@@ -64,7 +62,7 @@ public final class NodeLists {
                         .build(),
                 ListNodesResponse::getPage)) {
             for (int i = 0; i < reply.getNodesCount(); i++) {
-                nodes.add(new Entry(kept.apply(reply.getNodes(i)), reply.getUsages(i)));
+                nodes.add(new Entry(reply.getNodes(i), reply.getUsages(i)));
             }
             revision = reply.getRevision();
         }

@@ -57,15 +57,14 @@ public final class ShownDomains {
         }
     }
 
-    /** There is none if the servers are older than 0.7.0, or the caller may not read it. */
+    /** There is none if  the caller may not read it. */
     public static Optional<TopologySummary> summary(Session session) {
         try {
             return Optional.of(
                     session.call(SchedulingGrpc.getGetTopologyMethod(), GetTopologyRequest.getDefaultInstance())
                             .getSummary());
         } catch (SurestateException refused) {
-            if (refused.code() == ErrorCode.ERROR_CODE_UNSUPPORTED
-                    || refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
+            if (refused.code() == ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
                 return Optional.empty();
             }
             throw refused;

@@ -1,4 +1,4 @@
-/** Reads the nodes of a cluster, and checks its feature level. */
+/** Reads the nodes of a cluster, and changes their cordons. */
 @NullMarked
 package io.surestate.command.cluster;
 

@@ -30,9 +30,6 @@ final class TaskOutput {
     private final Cursor primary;
     private final Cursor stderr;
 
-    /** This says whether the agent sends both streams at once; older ones send only standard output. */
-    private boolean interleaved;
-
     /** This counts the failures since the last response. */
     private int failures;
 
@@ -62,37 +59,32 @@ final class TaskOutput {
     }
 
     void copy() {
-        if (copy(primary) && wanted.both() && !interleaved) {
-            copy(stderr);
-        }
+        copyAttempt();
         primary.sink.end();
         stderr.sink.end();
     }
 
-    /**
-     * Copies the output from the cursor on. It returns false if a followed attempt cannot be read to its end; following then goes on
-     * with the next.
-     */
-    private boolean copy(Cursor cursor) {
+    /** Gives up if a followed attempt cannot be read to its end, so that following goes on with the next. */
+    private void copyAttempt() {
         boolean over = false;
         while (true) {
             try {
-                read(cursor);
-                return true;
+                read();
+                return;
             } catch (SurestateException e) {
                 if (!wanted.follow() || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 if (e.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
                     if (isAbsent(e) && isEarlierAttemptNotAskedFor()) {
-                        return false;
+                        return;
                     }
                     throw e;
                 }
                 if (over) {
                     note("the rest of attempt " + wanted.attempt() + " cannot be read: "
                             + e.detail().getMessage());
-                    return false;
+                    return;
                 }
                 if (++failures == UNEXPLAINED_FAILURES) {
                     note("waiting for its output: " + e.detail().getMessage());
@@ -118,11 +110,11 @@ final class TaskOutput {
      * A followed task that writes nothing looks the same as a request that never reached its agent, so the request is repeated, a last
      * time once the attempt is over.
      */
-    private void read(Cursor cursor) {
+    private void read() {
         boolean running = wanted.follow();
         while (true) {
             try {
-                readStream(cursor);
+                readStream();
                 return;
             } catch (TimeoutException silent) {
                 if (!running) {
@@ -133,17 +125,15 @@ final class TaskOutput {
         }
     }
 
-    private void readStream(Cursor cursor) throws TimeoutException {
+    private void readStream() throws TimeoutException {
         Optional<Runnable> explanation =
                 wanted.follow() ? Optional.empty() : Optional.of(() -> note("waiting for its node to answer"));
-        try (AnswerStream<ReadOutputResponse> answers =
-                session.stream(JobsGrpc.getReadOutputMethod(), request(cursor))) {
+        try (AnswerStream<ReadOutputResponse> answers = session.stream(JobsGrpc.getReadOutputMethod(), request())) {
             boolean more = StreamTimeout.hasNext(session, answers, explanation);
             while (more) {
                 ReadOutputResponse part = answers.next();
                 failures = 0;
-                interleaved = part.getSource() != OutputSource.OUTPUT_SOURCE_UNSPECIFIED;
-                (part.getSource() == stderr.source ? stderr : cursor).write(part);
+                (part.getSource() == stderr.source ? stderr : primary).write(part);
                 more = wanted.follow() ? answers.hasNext() : StreamTimeout.hasNext(session, answers, explanation);
             }
         }
@@ -160,16 +150,16 @@ final class TaskOutput {
         return superseded || JobPhases.isFinished(reply.getJob());
     }
 
-    private ReadOutputRequest request(Cursor cursor) {
+    private ReadOutputRequest request() {
         return ReadOutputRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setJob(wanted.choice().job())
                 .setGroup(wanted.task().getGroup())
                 .setIndex(wanted.task().getIndex())
                 .setAttempt(wanted.attempt())
-                .setSource(cursor.source)
-                .setOffset(cursor.offset)
-                .setInterleave(wanted.both() && cursor == primary)
+                .setSource(primary.source)
+                .setOffset(primary.offset)
+                .setInterleave(wanted.both())
                 .setStderrOffset(stderr.offset)
                 .setFollow(wanted.follow())
                 .build();

@@ -17,7 +17,6 @@ import io.surestate.api.v1.UpdateJobsRequest;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.connect.Session;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,9 +28,9 @@ import java.util.function.BiConsumer;
 
 /** Cancels or updates many jobs with one request for each batch of them. */
 public record JobBatches(Session session) {
-    /** Returns whether these many jobs are better changed in batches, and the cluster can do so. */
+    /** Returns whether these many jobs are better changed in batches. */
     public boolean suits(int jobs) {
-        return jobs > 1 && session.status().getMeta().getFeatureLevel() >= FeatureLevels.BULK_CHANGES;
+        return jobs > 1;
     }
 
     /** Cancels jobs in their order, but all elements of an array with the first. It skips those that have finished, and throws the first other refusal at the end. */

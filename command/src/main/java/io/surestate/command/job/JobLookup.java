@@ -35,13 +35,9 @@ import java.util.stream.Stream;
 
 /** Finds and lists jobs, and reads their tasks, events and allocations. Lists have summaries. Not thread-safe. */
 public final class JobLookup {
-    private static final int SEARCHED_JOBS_MAX = 20_000;
     private static final int TASK_LISTS_PER_REQUEST = 200;
 
     private final Session session;
-
-    /** This maps uids to tenants. It is filled when an old server does not find an id in the caller's own tenant. */
-    private final Map<String, String> tenants = new HashMap<>();
 
     /** This has the reasons of the jobs that were read so far, by uid. */
     private final Map<String, WaitReason> waitReasons = new HashMap<>();
@@ -94,24 +90,16 @@ public final class JobLookup {
     }
 
     private Optional<String> tenantOf(String id) {
-        String uid = id.replaceFirst("_[0-9]+$", "");
-        if (session.tenant().isEmpty() && tenants.isEmpty()) {
-            ListJobsRequest request = ListJobsRequest.newBuilder()
-                    .setFilter(JobFilter.newBuilder().addUids(uid))
-                    .setIncludeFinished(true)
-                    .setSummary(true)
-                    .build();
-            for (ListJobsResponse page : new JobPages(session, request).unfiltered()) {
-                if (page.getIndexed()) {
-                    return page.getJobsList().stream().findFirst().map(Job::getTenant);
-                }
-                page.getJobsList().forEach(job -> tenants.put(job.getUid(), job.getTenant()));
-                if (tenants.size() >= SEARCHED_JOBS_MAX) {
-                    break;
-                }
-            }
+        if (!session.tenant().isEmpty()) {
+            return Optional.empty();
         }
-        return Optional.ofNullable(tenants.get(uid));
+        ListJobsRequest request = ListJobsRequest.newBuilder()
+                .setFilter(JobFilter.newBuilder().addUids(id.replaceFirst("_[0-9]+$", "")))
+                .setIncludeFinished(true)
+                .setSummary(true)
+                .build();
+        return new JobPages(session, request)
+                .iterator().next().getJobsList().stream().findFirst().map(Job::getTenant);
     }
 
     public Optional<GetJobResponse> find(String tenant, String uid) {
@@ -155,7 +143,7 @@ public final class JobLookup {
         return list(JobFilter.newBuilder().addArrayUids(array.getUid()).setNamePrefix(array.getName()), finishedToo);
     }
 
-    /** Returns the jobs with these uids, or none if the server cannot select them. */
+    /** Returns the jobs with these uids. */
     List<Job> withUids(List<String> uids, boolean includeTasks) {
         ListJobsRequest request = request(JobFilter.newBuilder().addAllUids(uids), true)
                 .setOldestFirst(true)
@@ -163,12 +151,7 @@ public final class JobLookup {
                 .setIncludeWaitReasons(lists.getIncludeWaitReasons() && !includeTasks)
                 .build();
         List<Job> jobs = new ArrayList<>();
-        for (ListJobsResponse page : new JobPages(session, request).unfiltered()) {
-            if (!page.getIndexed()) {
-                break;
-            }
-            jobs.addAll(jobsOf(page));
-        }
+        new JobPages(session, request).forEach(page -> jobs.addAll(jobsOf(page)));
         return jobs;
     }
 
@@ -186,7 +169,7 @@ public final class JobLookup {
             }
             if (i < page.getTasksCount()) {
                 tasks.put(job.getUid(), page.getTasks(i).getTasksList());
-            } else if (page.getIndexed() && !JobGates.hasNeverStarted(job)) {
+            } else if (!JobGates.hasNeverStarted(job)) {
                 tasks.remove(job.getUid());
                 withUnreadTasks.add(job.getUid());
             }

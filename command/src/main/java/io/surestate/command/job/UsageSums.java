@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Reads the sums of usage, for {@code ssctl usage} and sreport. */
 public final class UsageSums {
-    /** A cluster below feature level 11 reads the records of the whole period for one reply. */
+    /** Until its history is summed, as after an upgrade, a cluster reads the records of the whole period for one reply. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private UsageSums() {}

@@ -71,7 +71,6 @@ public final class AgentCore implements AgentLink.Events {
     private int hintsFollowed;
     private boolean watchdogAlive;
     private long reportedTelemetry;
-    private int featureLevel = -1;
 
     /**
      * The core's dependencies.
@@ -340,12 +339,6 @@ public final class AgentCore implements AgentLink.Events {
         timeouts.observe(nowMillis - lease.oldestUnansweredMillis(nowMillis));
         lease.acknowledged(ack.getSequence(), ack.getLeaseMillis());
         progress.diagnose(ack.getDiagnoseList());
-        if (ack.getFeatureLevel() != featureLevel) {
-            featureLevel = ack.getFeatureLevel();
-            health.featureLevel(featureLevel);
-            // Servers at a lower level acknowledge the node's health without storing it.
-            reports.repeatHealth();
-        }
     }
 
     private void desire(Serving serving, DesiredState desired, long nowMillis) {

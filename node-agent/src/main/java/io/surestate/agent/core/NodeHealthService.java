@@ -16,9 +16,6 @@ public interface NodeHealthService {
     /** The repair that the servers want, as of their newest desired state. */
     default void order(Optional<RepairOrder> repair) {}
 
-    /** The cluster's feature level; 0 = that of 0.2.0 or older. */
-    default void featureLevel(int level) {}
-
     /**
      * Starts what is due at this time of the boot clock, and collects results.
      *

@@ -64,7 +64,8 @@ final class Reports {
         reportedConditions = snapshot.conditions();
         sentMillis = Long.MIN_VALUE;
         reportedImages.clear();
-        repeatHealth();
+        reportedHooks = Optional.empty();
+        healthInFlight = false;
     }
 
     /** The tags that this node has resolved; each is reported once. */
@@ -73,12 +74,6 @@ final class Reports {
             images = current;
             reportedImages.retainAll(Set.copyOf(current));
         }
-    }
-
-    /** Sends the findings of the hooks again, even if they have not changed. */
-    void repeatHealth() {
-        reportedHooks = Optional.empty();
-        healthInFlight = false;
     }
 
     /** What to send now, if anything. */

@@ -6,19 +6,15 @@ import io.surestate.api.HookFailures;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.RepairOrder;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
 /** Puts the hooks of a node in order: a repair runs alone, checks follow it, and no job starts before they have. Agent thread only. */
 public final class NodeHooks implements NodeHealthService, PrologStage.Node {
-    /** From this feature level on, servers cordon a node for a failed hook. */
-    private static final int CORDONS_LEVEL = 8;
 
     private final HealthChecks checks;
     private final Optional<Repairs> repairs;
     private final PrologStage jobs;
     private Optional<RepairOrder> order = Optional.empty();
-    private OptionalInt level = OptionalInt.empty();
 
     public NodeHooks(HealthChecks checks, Optional<Repairs> repairs, JobScripts scripts) {
         this.checks = checks;
@@ -58,11 +54,6 @@ public final class NodeHooks implements NodeHealthService, PrologStage.Node {
     }
 
     @Override
-    public void featureLevel(int present) {
-        level = OptionalInt.of(present);
-    }
-
-    @Override
     public Optional<HealthReport> report() {
         HealthReport.Builder report = HealthReport.newBuilder();
         if (isChecked()) {
@@ -76,11 +67,6 @@ public final class NodeHooks implements NodeHealthService, PrologStage.Node {
     @Override
     public boolean isChecked() {
         return checks.complete() && !isRepairing();
-    }
-
-    @Override
-    public Optional<Boolean> cordons() {
-        return level.isPresent() ? Optional.of(level.getAsInt() >= CORDONS_LEVEL) : Optional.empty();
     }
 
     @Override

@@ -45,9 +45,6 @@ final class PrologStage implements TaskStage {
 
         /** A check that fails. */
         Optional<String> failure();
-
-        /** Whether the servers cordon this node for a failed hook; empty = not known yet. */
-        Optional<Boolean> cordons();
     }
 
     PrologStage(JobScripts scripts, Node node) {
@@ -136,8 +133,8 @@ final class PrologStage implements TaskStage {
     private void begin(JobRun run) {
         if (run.allEnded()) {
             run.phase = Phase.DONE;
-        } else if (node.isChecked() && node.cordons().isPresent()) {
-            run.failedCheck = node.failure().filter(any -> node.cordons().orElseThrow() && !run.ignoresCordons());
+        } else if (node.isChecked()) {
+            run.failedCheck = node.failure().filter(any -> !run.ignoresCordons());
             if (run.failedCheck.isPresent()) {
                 run.phase = Phase.DONE;
             } else {
@@ -155,10 +152,7 @@ final class PrologStage implements TaskStage {
             run.hook = scripts.epilog(run);
             run.phase = Phase.EPILOG;
         }
-        // How a failed prolog is reported depends on the servers.
-        if (run.phase == Phase.EPILOG
-                && run.hook.isDone()
-                && (run.prologError.isEmpty() || node.cordons().isPresent())) {
+        if (run.phase == Phase.EPILOG && run.hook.isDone()) {
             epilogEnded(run, Futures.resultNow(run.hook).failure());
         }
     }
@@ -201,7 +195,7 @@ final class PrologStage implements TaskStage {
                 finalReport(run, ended).toBuilder().setProlog(run.prolog).build());
     }
 
-    /** Servers that leave the node open would place a lost task here again and again, so with those it uses an attempt. */
+    /** A task that a hook has kept from starting is lost, so it uses no attempt. */
     private TaskReport finalReport(JobRun run, KnownTask ended) {
         if (run.failedCheck.isPresent() && ended.endedItself()) {
             return TaskStates.lost(ended.desired(), run.failedCheck.get());
@@ -209,10 +203,9 @@ final class PrologStage implements TaskStage {
         if (run.prologError.isEmpty() || ended.report().getPid() > 0) {
             return ended.report();
         }
-        boolean cordons = node.cordons().orElseThrow();
-        return TaskStates.report(ended.desired(), cordons ? TaskState.TASK_STATE_LOST : TaskState.TASK_STATE_FAILED)
+        return TaskStates.report(ended.desired(), TaskState.TASK_STATE_LOST)
                 .setEndCode(failureCode())
-                .setReason(cordons ? run.prologError : "cannot be started: " + HookFailures.ofProlog(run.prologError))
+                .setReason(run.prologError)
                 .build();
     }
 

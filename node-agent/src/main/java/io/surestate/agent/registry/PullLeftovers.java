@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 
 /**
@@ -28,7 +27,7 @@ public record PullLeftovers(Path cache) {
     public void remove(ProcessTable table) throws IOException {
         table.scan().all().stream()
                 .filter(process -> process.stat().name().equals("skopeo")
-                        && isOwn(table.commandLine(process.id().pid())))
+                        && table.commandLine(process.id().pid()).contains(marker()))
                 .forEach(process -> table.kill(process.id()));
         if (!Files.isDirectory(MEMORY)) {
             return;
@@ -44,13 +43,6 @@ public record PullLeftovers(Path cache) {
     /** The global option that makes a skopeo recognizable as this agent's. */
     String marker() {
         return "--tmpdir=" + cache;
-    }
-
-    /** That of an agent before 0.4.0 has no marker, but its destination is its last argument. */
-    private boolean isOwn(List<String> commandLine) {
-        return commandLine.stream()
-                .anyMatch(word -> word.equals(marker())
-                        || (word.startsWith("oci:" + cache + "/") && word.endsWith(".new/layout:image")));
     }
 
     private String prefix() {

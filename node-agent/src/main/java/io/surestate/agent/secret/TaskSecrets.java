@@ -48,7 +48,7 @@ public final class TaskSecrets {
     static Optional<ByteString> value(DesiredTask task, SecretRef reference) throws IOException {
         ByteString value = values(task, reference.getName()).get(SecretRefs.key(reference));
         if (value == null && !reference.getOptional()) {
-            throw problem(reference, "was not sent to this node (expected: a leader of version 0.3.0 or newer)");
+            throw problem(reference, "was not sent to this node ");
         }
         return Optional.ofNullable(value);
     }

@@ -25,8 +25,6 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real scripts around simulated tasks. Hooks run only when the test lets them. */
 class NodeHooksTest {
@@ -55,7 +53,7 @@ class NodeHooksTest {
         return new Hook(file, Duration.ofMinutes(2));
     }
 
-    private void startAgent(String boot, int level) throws IOException {
+    private void startAgent(String boot) throws IOException {
         work.clear();
         HookHost host = new HookHost("n", boot, dir.resolve("hooks"), work::add);
         hooks = new NodeHooks(
@@ -70,7 +68,6 @@ class NodeHooksTest {
                                 new AccountLookups<>(task -> Optional.empty(), Runnable::run))));
         runner = new TaskRunner(tasks, List.of(hooks.stage()));
         runner.recover();
-        hooks.featureLevel(level);
     }
 
     private void poll() {
@@ -102,7 +99,7 @@ class NodeHooksTest {
 
     @Test
     void aJobHasOnePrologAndItsTasksEndOnlyAfterItsEpilogEvenAcrossARestart() throws IOException {
-        startAgent("b", 8);
+        startAgent("b");
         wanted = List.of(Tasks.shell(1, "long"), Tasks.shell(2, "fail"));
         poll();
         assertThat(tasks.tasks()).isEmpty();
@@ -112,7 +109,7 @@ class NodeHooksTest {
         assertThat(tasks.tasks()).hasSize(2).allMatch(KnownTask::ended);
         assertThat(runner.tasks()).noneMatch(KnownTask::ended);
 
-        startAgent("b", 8);
+        startAgent("b");
         Files.createFile(dir.resolve("epilog"));
         assertThat(runner.tasks()).noneMatch(KnownTask::ended);
         runHooks();
@@ -122,15 +119,14 @@ class NodeHooksTest {
         assertThat(Files.readAllLines(dir.resolve("calls"))).containsExactly("prolog j", "epilog j");
     }
 
-    @ParameterizedTest
-    @CsvSource({"8,TASK_STATE_LOST", "0,TASK_STATE_FAILED"})
-    void aFailedPrologLosesTheTaskOnlyIfTheServersCordonTheNode(int level, TaskState end) throws IOException {
-        startAgent("b", level);
+    @Test
+    void aFailedPrologLosesTheTask() throws IOException {
+        startAgent("b");
         Files.createFile(dir.resolve("prolog"));
         wanted = List.of(Tasks.shell(1, "long"));
         runHooks();
 
-        assertThat(states()).containsExactly(end);
+        assertThat(states()).containsExactly(TaskState.TASK_STATE_LOST);
         assertThat(runner.tasks().get(0).report().getEndCode()).isEqualTo(EndCode.END_CODE_PROLOG_FAILED);
         assertThat(runner.tasks().get(0).report().getPid()).isZero();
     }
@@ -140,7 +136,7 @@ class NodeHooksTest {
         Optional<RepairOrder> order =
                 Optional.of(RepairOrder.newBuilder().setId(9).build());
         for (String boot : List.of("b1", "b1", "b2")) {
-            startAgent(boot, 8);
+            startAgent(boot);
             hooks.order(order);
             runHooks();
             assertThat(hooks.report().orElseThrow().getRepairedId()).isEqualTo(boot.equals("b2") ? 9 : 0);

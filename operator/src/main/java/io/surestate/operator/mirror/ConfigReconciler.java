@@ -3,13 +3,11 @@ package io.surestate.operator.mirror;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ApplyResourcesRequest;
-import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.DeleteResourcesRequest;
 import io.surestate.api.v1.DiffResourcesRequest;
 import io.surestate.api.v1.GetResourceRequest;
-import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.ResourceManifest;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.client.ClusterClient;
@@ -17,7 +15,6 @@ import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.operator.access.Connections;
 import io.surestate.operator.crd.StatusUpdate;
 import io.surestate.operator.crd.SurestateResource;
-import io.surestate.operator.spec.Release;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -41,7 +38,6 @@ abstract class ConfigReconciler<R extends SurestateResource> extends MirrorRecon
     @Override
     final Optional<Duration> sync(R resource, ClusterClient client, StatusUpdate<R> status) {
         ConfigResource wanted = parse(resource);
-        Release.requireKnownFields(wanted, () -> featureLevel(client));
         String name = resource.status("name").asText();
         if (name.isEmpty() || differs(client, wanted)) {
             String applied = client.call(
@@ -93,12 +89,6 @@ abstract class ConfigReconciler<R extends SurestateResource> extends MirrorRecon
         ResourceManifest.Builder parsed = ResourceManifest.newBuilder();
         new ManifestReader().read("spec", object.objectNode().set(kind, object).toString(), parsed);
         return parsed.getResource();
-    }
-
-    private static int featureLevel(ClusterClient client) {
-        return client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), Connections.TIMEOUT)
-                .getMeta()
-                .getFeatureLevel();
     }
 
     /** A read, so that a steady state writes no log entries. */

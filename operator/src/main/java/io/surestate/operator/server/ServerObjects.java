@@ -9,7 +9,6 @@ import io.surestate.operator.kube.Overlay;
 import io.surestate.operator.kube.Templates;
 import io.surestate.operator.spec.ClusterNames;
 import io.surestate.operator.spec.ClusterSpec;
-import io.surestate.operator.spec.Release;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -31,9 +30,7 @@ record ServerObjects(ClusterNames names, ClusterSpec spec, String clusterId) {
                         "client",
                         host + ":" + ClusterNames.CLIENT_PORT,
                         "tokenSha256",
-                        tokenSha256,
-                        "secretKeyFile",
-                        Release.of(spec.version()).hasSecrets() ? "/etc/surestate/secrets.key" : ABSENT));
+                        tokenSha256));
         ObjectNode pod = Templates.fill(
                 "server-pod",
                 Map.of(

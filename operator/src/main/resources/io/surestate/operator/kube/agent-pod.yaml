@@ -35,7 +35,7 @@ spec:
           value: ${config}
         - name: SURESTATE_HEARTBEAT_FILE
           value: /run/surestate-heartbeat
-      # The agent's main loop touches the file, whether or not a server answers. It is absent while the agent starts, and with agents before 0.4.0.
+      # The agent's main loop touches the file, whether or not a server answers. It is absent while the agent starts.
       livenessProbe:
         exec:
           command:

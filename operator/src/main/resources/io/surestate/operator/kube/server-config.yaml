@@ -14,4 +14,4 @@ tls:
 auth:
   bootstrapTokenSha256: ${tokenSha256}
   anonymousHealthChecks: true
-secretKeyFile: ${secretKeyFile}
+secretKeyFile: /etc/surestate/secrets.key

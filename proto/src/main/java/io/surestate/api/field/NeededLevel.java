@@ -1,10 +1,8 @@
 package io.surestate.api.field;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.v1.JobField;
-import io.surestate.api.v1.JobPatch;
 import io.surestate.api.v1.JobSpec;
 import java.util.List;
 
@@ -15,36 +13,16 @@ import java.util.List;
  */
 public record NeededLevel(int level, String path) {
     /** Every cluster has this level. */
-    public static final NeededLevel ANY = new NeededLevel(1, "");
+    public static final NeededLevel ANY = new NeededLevel(0, "");
 
     /** Each submission is checked, so only the fields that can need a level are read. */
     private static final List<DeclaredField> FIELDS = withLevels(DeclaredField.ofSpec());
 
-    /** Returns the level below which the servers refuse a spec. */
-    public static NeededLevel forServers(JobSpec spec) {
-        return ANY.raisedBy(spec, FIELDS, JobField.Checker.SERVERS);
+    public static NeededLevel of(JobSpec spec) {
+        return ANY.raisedBy(spec, FIELDS);
     }
 
-    /** Returns the level below which a client must not send a spec, because the servers could run it without one of its fields. */
-    public static NeededLevel forClients(JobSpec spec) {
-        return ANY.raisedBy(spec, FIELDS, JobField.Checker.CLIENTS);
-    }
-
-    /** Returns the level of the values that a patch gives to a job. */
-    public static int ofPatch(JobPatch patch) {
-        JobSpec.Builder spec = JobSpec.newBuilder();
-        patch.getAllFields()
-                .forEach((field, value) ->
-                        DeclaredField.replacedBy(field).ifPresent(own -> spec.setField(own.descriptor(), value)));
-        return forClients(spec.build()).level();
-    }
-
-    /** Returns the level that one field declares. */
-    public static int ofField(Descriptor type, int number) {
-        return DeclaredField.declarationOf(type.findFieldByNumber(number)).getLevel();
-    }
-
-    private static List<DeclaredField> withLevels(List<DeclaredField> fields) {
+    static List<DeclaredField> withLevels(List<DeclaredField> fields) {
         return fields.stream()
                 .map(field -> field.keeping(withLevels(field.parts())))
                 .filter(field -> field.declaration().getLevel() > ANY.level
@@ -55,24 +33,22 @@ public record NeededLevel(int level, String path) {
                 .toList();
     }
 
-    private NeededLevel raisedBy(Message message, List<DeclaredField> fields, JobField.Checker checker) {
+    NeededLevel raisedBy(Message message, List<DeclaredField> fields) {
         NeededLevel needed = this;
         for (DeclaredField field : fields) {
             for (Object value : field.valuesIn(message)) {
-                needed = needed.raisedBy(field.declaration(), field.path(), checker);
+                needed = needed.raisedBy(field.declaration(), field.path());
                 if (value instanceof Message part) {
-                    needed = needed.raisedBy(part, field.parts(), checker);
+                    needed = needed.raisedBy(part, field.parts());
                 } else if (value instanceof EnumValueDescriptor constant) {
-                    needed = needed.raisedBy(DeclaredField.declarationOf(constant), field.path(), checker);
+                    needed = needed.raisedBy(DeclaredField.declarationOf(constant), field.path());
                 }
             }
         }
         return needed;
     }
 
-    private NeededLevel raisedBy(JobField declaration, String field, JobField.Checker checker) {
-        boolean checks = declaration.getCheckedBy() == checker
-                || declaration.getCheckedBy() == JobField.Checker.SERVERS_AND_CLIENTS;
-        return checks && declaration.getLevel() > level ? new NeededLevel(declaration.getLevel(), field) : this;
+    private NeededLevel raisedBy(JobField declaration, String field) {
+        return declaration.getLevel() > level ? new NeededLevel(declaration.getLevel(), field) : this;
     }
 }

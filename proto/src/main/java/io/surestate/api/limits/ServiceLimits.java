@@ -45,7 +45,7 @@ public interface ServiceLimits {
 
     long UNREADY_TIMEOUT_MILLIS_DEFAULT = 10 * 60_000;
 
-    /** Servers of 0.4.0 have stored this default. */
+    /** Services that an earlier release has stored have this default. */
     long UNREADY_TIMEOUT_MILLIS_FIRST_DEFAULT = 60_000;
 
     long STABLE_AFTER_MILLIS_DEFAULT = 10_000;

@@ -100,7 +100,7 @@ public final class Autoscaler {
                 floor = Math.max(1, floor);
             }
             ScalePool.Builder command = ScalePool.newBuilder();
-            FaultyNodes faulty = new FaultyNodes(state, pool, expected, pass);
+            FaultyNodes faulty = new FaultyNodes(pool, expected, pass);
             expire(state, pool, command);
             stopFaulty(pool, faulty, resultNodes, command);
             if (command.getChangesCount() == 0) {

@@ -8,10 +8,8 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.ScalePool;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.pool.NodeSize;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.IntSummaryStatistics;
@@ -30,15 +28,13 @@ final class FaultyNodes {
     private final PoolView pool;
     private final ExpectedNodes expected;
     private final GrowthPass pass;
-    private final boolean enabled;
     /** Holds the task groups of the first jobs that wait for further nodes and may use this pool. */
     private final List<TaskGroup> waiting;
 
-    FaultyNodes(ClusterState state, PoolView pool, ExpectedNodes expected, GrowthPass pass) {
+    FaultyNodes(PoolView pool, ExpectedNodes expected, GrowthPass pass) {
         this.pool = pool;
         this.expected = expected;
         this.pass = pass;
-        this.enabled = state.meta().getFeatureLevel() >= FeatureLevels.BOOT_FAULTS;
         this.waiting = pass.lackingNodes().stream()
                 .flatMap(job -> job.getSpec().getGroupsList().stream())
                 .filter(group -> NodePools.admits(group, pool.name()))
@@ -64,9 +60,6 @@ final class FaultyNodes {
 
     /** Returns the fault, if any, for which an empty node is switched off before its idle time is over. */
     Optional<BootFault> of(NodeEntry node) {
-        if (!enabled) {
-            return Optional.empty();
-        }
         Optional<JobSpec> placed = pass.placedOn(node.node().getName()).map(Job::getSpec);
         return NodeChecks.unhealthy(node)
                 .or(() -> placed.flatMap(job -> NodeChecks.notReady(node, job)))
@@ -107,10 +100,9 @@ final class FaultyNodes {
      * for the jobs that it did not serve.
      */
     Optional<BootFault> atStop(NodeEntry node) {
-        return of(node).or(() ->
-                !enabled || waiting.isEmpty() || PoolMembers.member(node).hasFault()
-                        ? Optional.empty()
-                        : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> fault(reason, false)));
+        return of(node).or(() -> waiting.isEmpty() || PoolMembers.member(node).hasFault()
+                ? Optional.empty()
+                : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> fault(reason, false)));
     }
 
     /**

@@ -79,7 +79,7 @@ public final class StatedTypes implements JobModel<StatedTypes.Observation> {
 
     /**
      * Returns the type that was last stated for the job's kind, unless the previous statement differs. It never returns
-     * BATCH, which ssctl and sbatch of 0.2.0 state for every job.
+     * BATCH, which every job in the history of early releases states.
      */
     Optional<JobType> of(Job job) {
         return size() == 0 ? Optional.empty() : of(JobKind.of(job));

@@ -18,7 +18,6 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.BrokenSlices;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -75,8 +74,7 @@ final class BrokenSliceRelease {
                     .perTask(group.getResources())
                     .times(group.getTopology().getSliceTasks());
             // Within its guarantee, the slice joins again whatever is reserved for other tenants.
-            int level = tracker.state().meta().getFeatureLevel() < FeatureLevels.NOMINATED_GROWTH
-                            || tracker.rules().isPreemptible(gang.job())
+            int level = tracker.rules().isPreemptible(gang.job())
                     ? 0
                     : others.guaranteeLevel(gang.job().getTenant(), slice);
             long placed = place(

@@ -6,7 +6,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.cluster.job.JobFacts;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -45,9 +44,6 @@ final class GrowthDelays {
 
     /** Takes a plan's evictions, before it is committed. */
     void preempting(ClusterState state, List<GangPlacement> gangs, long now) {
-        if (state.meta().getFeatureLevel() < FeatureLevels.GROWTH_DELAYS) {
-            return;
-        }
         gangs.stream()
                 .flatMap(gang -> gang.getEvictionsList().stream())
                 .map(Eviction::getAllocation)

@@ -9,7 +9,6 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
@@ -35,8 +34,7 @@ final class NominatedJobs {
     /** Places at most one job, since the nodes that it gives up are free for the next. */
     List<GangPlacement> start(Phase.Input input) {
         ClusterState state = tracker.state();
-        if (triedAtRelease == tracker.releaseCount()
-                || state.meta().getFeatureLevel() < FeatureLevels.SUPERSEDED_NOMINATIONS) {
+        if (triedAtRelease == tracker.releaseCount()) {
             return List.of();
         }
         List<Job> jobs = state.nominatedJobs().stream()

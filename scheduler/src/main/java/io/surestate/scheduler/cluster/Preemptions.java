@@ -7,7 +7,6 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.preemption.BlockedPreemptions;
 import io.surestate.scheduler.cluster.preemption.Preemptor;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.LinkedHashMap;
@@ -155,7 +154,6 @@ final class Preemptions {
     private List<JobEntry> lacking(Phase.Input input, Predicate<JobEntry> wanted) {
         ClusterState state = tracker.state();
         return state.growing().stream()
-                .filter(any -> state.meta().getFeatureLevel() >= FeatureLevels.NOMINATED_GROWTH)
                 .filter(next -> backoff.untilMillis(next.uid()) <= input.clusterMillis())
                 .flatMap(next -> state.job(next.uid()).stream())
                 .filter(entry -> JobFacts.isOwn(entry.job()) && wanted.test(entry))

@@ -17,7 +17,6 @@ import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -73,9 +72,6 @@ final class ReplacementSearch {
         if (placed.isEmpty() && !suspect.isEmpty()) {
             // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
             placed = placeIn(viewWithout(suspect), job, suspect, List.of());
-        }
-        if (state.meta().getFeatureLevel() < FeatureLevels.MOVED_SLICES) {
-            return placed;
         }
         for (List<Allocation> moving : new MissingTasks(job.getSpec(), healthy, placed).moves(both(healthy, spares))) {
             Optional<GangPlacement> moved = move(job, both(moving, suspect), List.of());

@@ -11,7 +11,6 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -87,7 +86,7 @@ public final class ClassAdmission {
             spec.setTimeLimitMillis(
                     defaultTimeLimit(Stream.concat(first.stream(), qos.stream()).toList()));
         }
-        if (partitions.size() > 1 && state.meta().getFeatureLevel() >= FeatureLevels.CLASS_CHOICES) {
+        if (partitions.size() > 1) {
             partitions.forEach(one -> spec.addClassChoices(one.getName()));
         }
         if (new LateSizeCheck(state).awaitsHardware(classed.build())) {

@@ -166,7 +166,7 @@ public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> wai
             }
         }
 
-        /** @param losesWork for a run that has no record, as below feature level 10 */
+        /** @param losesWork for a run that has no record, as in the history of an earlier release */
         private void end(JobEvent event, boolean losesWork) {
             if (event.hasRun()) {
                 addEnded(event.getRun());

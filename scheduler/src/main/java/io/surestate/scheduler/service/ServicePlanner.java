@@ -9,7 +9,6 @@ import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.ServiceVersion;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.ReconcileService;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
@@ -51,14 +50,12 @@ public final class ServicePlanner {
         VacatedNodes vacated = VacatedNodes.of(state);
         Map<String, Integer> blockedStops = signals.blockedStops();
         splits.advance(nowMillis);
-        boolean marksSplit = state.meta().getFeatureLevel() >= FeatureLevels.SPLIT_REPLICAS;
         List<ServiceStep> steps = new ArrayList<>();
         services.forEach((key, service) -> {
             Memory memory = memories.computeIfAbsent(key, first -> new Memory());
             List<ObservedReplica> replicas = service.getStatus().getReplicasList().stream()
                     .map(replica -> ObservedReplica.of(state, replica, signals, nowMillis))
-                    .map(one ->
-                            one.withSplit(marksSplit && splits.split(state, one).isPresent()))
+                    .map(one -> one.withSplit(splits.split(state, one).isPresent()))
                     .toList();
             ServiceStatus.Builder status = observed(service, replicas, memory.scaler, nowMillis);
             Optional<String> split = replacesSplit(service)

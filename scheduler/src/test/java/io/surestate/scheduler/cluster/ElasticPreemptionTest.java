@@ -3,11 +3,7 @@ package io.surestate.scheduler.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.AdvanceReservation;
-import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.Node;
-import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.statemachine.state.Change;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,24 +123,5 @@ class ElasticPreemptionTest extends RackFixture {
         reserve(nodes.get(1));
 
         assertThat(stops()).isOne();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0.7.0, true, 1", "0.7.0, false, 0", "0.8.0, true, 0"})
-    void itStopsWholeIfAnOlderAgentCouldNotAskForItsCheckpoint(String agent, boolean signal, int stops) {
-        Job.Builder job = gang(8);
-        job.getSpecBuilder()
-                .getCheckpointBuilder()
-                .setIntervalMillis(TestCluster.HOUR)
-                .setSignalValue(signal ? CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1_VALUE : 0);
-        start("8", job, 2);
-        List<String> nodes = cluster.nodesOf("gang");
-        Node.Builder node = cluster.state().node(nodes.get(2)).orElseThrow().node().toBuilder();
-        node.getStatusBuilder().setAgentVersion(agent);
-        cluster = new TestCluster(VirtualCluster.of(cluster.state().apply(new Change.NodePut(node.build()))));
-
-        reserve(nodes.get(7));
-
-        assertThat(stops()).isEqualTo(stops);
     }
 }

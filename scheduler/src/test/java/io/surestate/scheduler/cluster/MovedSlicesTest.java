@@ -10,8 +10,6 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.Conservation;
 import java.util.List;
 import java.util.stream.Stream;
@@ -117,17 +115,6 @@ class MovedSlicesTest extends RackFixture {
         cluster.submit(sliced(TestCluster.job("u", "rival", 8, 4, 0), 8));
         assertThat(afterLosing("a3")).isEqualTo("ccccccccbbbbbbbb");
         assertThat(cluster.nodesOf("gang").subList(8, 16)).isEqualTo(nodes.subList(8, 16));
-    }
-
-    @Test
-    void belowItsFeatureLevelTheGangWaitsForItsOwnRack() {
-        start("888", sliced(gang(16), 8));
-        cluster = new TestCluster(VirtualCluster.of(cluster.state()
-                .apply(new Change.MetaPut(cluster.state().meta().toBuilder()
-                        .setFeatureLevel(FeatureLevels.MOVED_SLICES - 1)
-                        .build()))));
-        assertThat(afterLosing("a0")).isEmpty();
-        assertThat(cluster.state().nominatedFor(cluster.live("gang").getUid())).hasSize(15);
     }
 
     @ParameterizedTest

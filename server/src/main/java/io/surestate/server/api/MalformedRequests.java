@@ -1,6 +1,5 @@
 package io.surestate.server.api;
 
-import io.grpc.BindableService;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,8 +21,8 @@ public final class MalformedRequests implements ServerInterceptor {
     private MalformedRequests() {}
 
     /** The service with its requests parsed where a failure can be caught. */
-    public static ServerServiceDefinition refusedBy(BindableService service) {
-        return ServerInterceptors.intercept(EncodedMessages.of(service.bindService()), new MalformedRequests());
+    public static ServerServiceDefinition refusedBy(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(EncodedMessages.of(service), new MalformedRequests());
     }
 
     @Override

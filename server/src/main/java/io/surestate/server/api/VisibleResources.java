@@ -47,14 +47,10 @@ public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants
                 .toList());
     }
 
-    /** Returns the kinds of an export, without those that came after this feature level, which its clients refuse in a list. */
-    public VisibleResources exportedAt(int level) {
+    /** Returns the kinds of an export. */
+    public VisibleResources exported() {
         return new VisibleResources(
-                kinds.stream()
-                        .filter(kind -> kind.isExported() && kind.level() <= level)
-                        .toList(),
-                tenants,
-                visibility);
+                kinds.stream().filter(ResourceKind::isExported).toList(), tenants, visibility);
     }
 
     /** Refuses a kind that does not exist, or that is closed to the current caller. */

@@ -3,25 +3,33 @@ package io.surestate.server.controller;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.ReadIndexRounds;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Switches the controllers on when this server leads and has applied all that was committed before its term, and off in reverse order when it
- * no longer does. All state belongs to the leader loop; {@link #leadershipChanged} may come from any thread.
+ * no longer does. A feature level that is not served is raised first. All state belongs to the leader loop;
+ * {@link #leadershipChanged} may come from any thread.
  */
 public final class ControllerManager {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerManager.class);
+
+    private static final long RAISE_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Executor loop;
     private final ReadIndexRounds readIndex;
@@ -29,15 +37,18 @@ public final class ControllerManager {
     private final List<Timed> controllers = new ArrayList<>();
     private final LongSupplier monotonicNanos;
     private final Consumer<Throwable> onFault;
+    private final Supplier<CompletableFuture<?>> raiseLevel;
     private final Deque<Timed> running = new ArrayDeque<>();
     private Leadership current = Leadership.UNKNOWN;
-    /** The barrier could not be confirmed; to be tried again at the next poll. */
-    private boolean barrierFailed;
+    /** The barrier is tried again from this time on, because it was not confirmed at a level that is served. */
+    private OptionalLong retryNanos = OptionalLong.empty();
 
     private record Timed(Controller controller, AtomicLong nanos) {}
 
     /** Controllers begin in the given order. A controller that fails to begin is a fault: this server must not stay leader. */
-    public ControllerManager(ControllerContext context, List<Controller> controllers) {
+    public ControllerManager(
+            ControllerContext context, Supplier<CompletableFuture<?>> raiseLevel, List<Controller> controllers) {
+        this.raiseLevel = raiseLevel;
         this.loop = context.loop();
         this.readIndex = context.readIndex();
         this.views = context.views();
@@ -70,8 +81,8 @@ public final class ControllerManager {
 
     /** On the leader loop. */
     public void poll() {
-        if (barrierFailed) {
-            barrierFailed = false;
+        if (retryNanos.isPresent() && monotonicNanos.getAsLong() - retryNanos.getAsLong() >= 0) {
+            retryNanos = OptionalLong.empty();
             awaitBarrier(current);
         }
         long last = monotonicNanos.getAsLong();
@@ -96,7 +107,7 @@ public final class ControllerManager {
             return;
         }
         end();
-        barrierFailed = false;
+        retryNanos = OptionalLong.empty();
         if (next.ready()) {
             awaitBarrier(next);
         }
@@ -111,12 +122,27 @@ public final class ControllerManager {
                     if (!mine.equals(current)) {
                         return;
                     }
-                    if (failure == null) {
+                    if (failure != null) {
+                        retry(mine, 0);
+                    } else if (isServed()) {
                         begin(mine.term());
                     } else {
-                        barrierFailed = true;
+                        raiseLevel
+                                .get()
+                                .whenComplete((done, failed) ->
+                                        loop.execute(() -> retry(mine, isServed() ? 0 : RAISE_PAUSE_NANOS)));
                     }
                 }));
+    }
+
+    private boolean isServed() {
+        return FeatureLevels.isServed(views.newest().state().meta());
+    }
+
+    private void retry(Leadership mine, long pauseNanos) {
+        if (mine.equals(current)) {
+            retryNanos = OptionalLong.of(monotonicNanos.getAsLong() + pauseNanos);
+        }
     }
 
     private void begin(long term) {

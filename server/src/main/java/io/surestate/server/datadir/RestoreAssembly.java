@@ -38,8 +38,11 @@ public final class RestoreAssembly {
         this.directory = config.dataDir().toAbsolutePath();
     }
 
+    /** @param featureLevel that of the restored state */
+    public record Restored(BackupInfo backup, int featureLevel) {}
+
     /** Returns what the backup held; {@link ConfigException} says why not. The directory's identity is written last: no server starts on a part. */
-    public BackupInfo restore(Path file) {
+    public Restored restore(Path file) {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ConfigException(file + ": cannot be read (expected: a backup file that this account may read)");
         }
@@ -51,9 +54,8 @@ public final class RestoreAssembly {
             try (lock) {
                 deleteIncomplete();
                 requireEmpty();
-                fill(backup, Math.min(info.getCreatedMillis(), System.currentTimeMillis()));
+                return new Restored(info, fill(backup, Math.min(info.getCreatedMillis(), System.currentTimeMillis())));
             }
-            return info;
         } catch (BackupException | CorruptStateException unusable) {
             throw new ConfigException(file + ": " + unusable.getMessage());
         } catch (IOException | UncheckedIOException | StoreException diskFailure) {
@@ -91,7 +93,8 @@ public final class RestoreAssembly {
         }
     }
 
-    private void fill(BackupFile backup, long backupMillis) throws IOException {
+    /** Returns the feature level of the state. */
+    private int fill(BackupFile backup, long backupMillis) throws IOException {
         Path scratch = directory.resolve(DataDir.RESTORING);
         Path unpacked = scratch.resolve("unpacked");
         Path snapshot = scratch.resolve("snapshot");
@@ -99,7 +102,9 @@ public final class RestoreAssembly {
             StateDirectory stateDirectory = new StateDirectory(scratch);
             stateDirectory.loadRocksDb();
             long revision = Restore.firstRevision(backup.unpack(unpacked).getIndex(), System.currentTimeMillis());
+            int level;
             try (StateEngine state = stateDirectory.open(Optional.of(unpacked))) {
+                level = state.view().state().meta().getFeatureLevel();
                 state.restoreAs(
                         new Restore(config.clusterId(), UUID.randomUUID().toString(), revision, backupMillis));
                 SnapshotManifest first = state.checkpoint(snapshot);
@@ -108,6 +113,7 @@ public final class RestoreAssembly {
             }
             new DirectoryIdentity(config.clusterId() + "/" + config.serverId(), false, false, false).write(directory);
             Directories.delete(scratch);
+            return level;
         } finally {
             deleteIncomplete();
         }

@@ -161,9 +161,7 @@ public final class RegionChannels implements AutoCloseable {
         Status status = Status.fromThrowable(cause);
         Optional<ErrorDetail> verdict = Refused.attached(cause);
         String why;
-        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            why = "does not support regions (expected: version 0.3.0 or newer)";
-        } else if (verdict.isPresent()) {
+        if (verdict.isPresent()) {
             why = verdict.get().getMessage();
         } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             why = "no answer in time";

@@ -11,7 +11,7 @@ class FeatureLevelRefusalTest {
     @Test
     void aClusterThatIsBeingSetUpAsksForARetryAndAnOldOneForARaise() {
         assertThat(code(new LoneServer())).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE);
-        assertThat(code(LoneServer.leading())).isEqualTo(ErrorCode.ERROR_CODE_ILLEGAL_STATE);
+        assertThat(code(LoneServer.leading(FeatureLevels.OLDEST_SERVED))).isEqualTo(ErrorCode.ERROR_CODE_ILLEGAL_STATE);
     }
 
     private static ErrorCode code(LoneServer server) {

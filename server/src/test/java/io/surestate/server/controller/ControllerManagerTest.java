@@ -39,6 +39,7 @@ class ControllerManagerTest {
                 Runnable::run);
         return new ControllerManager(
                 new ControllerContext(views, clock, proposals, rounds, () -> 1, Runnable::run, () -> 0, faults::add),
+                CompletableFuture::new,
                 List.of(all));
     }
 

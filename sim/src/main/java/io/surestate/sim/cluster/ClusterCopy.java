@@ -49,12 +49,7 @@ public final class ClusterCopy {
         }
     }
 
-    /** Whether the cluster's servers know tenants and advance reservations. */
-    public static boolean mayHavePolicy(ClusterMeta meta) {
-        return meta.getFeatureLevel() >= FeatureLevels.TENANTS;
-    }
-
-    /** They are read apart, because the watches of older servers do not list them. */
+    /** Adds the objects that the watch does not list. */
     public void addPolicy(List<Tenant> tenants, List<AdvanceReservation> reservations) {
         tenants.forEach(tenant -> loader.add(ResourceKinds.TENANT.change(tenant)));
         reservations.forEach(reservation -> loader.add(ResourceKinds.RESERVATION.change(reservation)));

@@ -65,7 +65,7 @@ final class RecordedConditions {
                 hasUnknownRelease(job) ? start : job.getStatus().getReleasedMillis());
     }
 
-    /** Below feature level 12, a job that was changed may have been held until its start. A cancellation counts as a generation too. */
+    /** Without a record of its release, a job that was changed may have been held until its start. A cancellation counts as a generation too. */
     private static boolean hasUnknownRelease(Job job) {
         JobStatus status = job.getStatus();
         return status.getReleasedMillis() == 0

@@ -1,12 +1,12 @@
 package io.surestate.slurm.batch;
 
-import io.surestate.api.AgentFeatures;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.JobFilters;
 import io.surestate.api.NodeAccounts;
 import io.surestate.api.Purges;
 import io.surestate.api.Roles;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.node.ContainerSteps;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
@@ -244,7 +244,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     /** Returns whether all nodes can start a step in a container. */
     public boolean runsContainerSteps() {
-        return nodeList().stream().allMatch(entry -> AgentFeatures.runsContainerSteps(entry.node()));
+        return nodeList().stream().allMatch(entry -> ContainerSteps.runOn(entry.node()));
     }
 
     public static CliException invalidId(String id) {

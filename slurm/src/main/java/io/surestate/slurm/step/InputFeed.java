@@ -141,7 +141,7 @@ public final class InputFeed {
                             && code != StepProtocol.FEED_CLOSED
                             && !(code == 0 && chunk.isEmpty())) {
                         throw CliException.refused("srun: the input cannot be forwarded: exit code " + code
-                                + " (expected: an agent of version 0.3.0 or newer; or --input=none)");
+                                + "; --input=none runs the step without it");
                     }
                     return code == StepProtocol.FEED_TAKEN;
                 },

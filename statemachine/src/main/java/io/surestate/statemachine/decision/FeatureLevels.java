@@ -1,7 +1,7 @@
 package io.surestate.statemachine.decision;
 
 import io.surestate.api.DeviceCondition;
-import io.surestate.api.field.SettingLevel;
+import io.surestate.api.v1.ClusterMeta;
 import java.util.function.Predicate;
 
 /** Defines the levels of apply behaviour. What a level does is frozen; a change of behaviour is a new handler from a new level. */
@@ -190,7 +190,7 @@ public final class FeatureLevels {
     public static final int RUN_RECORDS = 10;
 
     /** A setting applies quotas, class limits and advance reservations to the plans of external schedulers. */
-    public static final int EXTERNAL_LIMITS = SettingLevel.LIMIT_EXTERNAL_SCHEDULERS.level();
+    public static final int EXTERNAL_LIMITS = 10;
 
     /** One command cancels or updates several jobs. */
     public static final int BULK_CHANGES = 11;
@@ -223,7 +223,7 @@ public final class FeatureLevels {
     public static final int ELEMENT_NUMBERS = 11;
 
     /** The queue settings have the edition of strict Slurm mode. */
-    public static final int SLURM_EDITIONS = SettingLevel.SLURM_EDITION.level();
+    public static final int SLURM_EDITIONS = 12;
 
     /** The sums of losses have the cause fragmentation. */
     public static final int FRAGMENTATION_SUMS = 12;
@@ -235,7 +235,7 @@ public final class FeatureLevels {
     public static final int ROLLBACKS = 12;
 
     /** A job, a class or the cluster can make gangs wait for one domain, and a gang records when it became eligible. */
-    public static final int DOMAIN_WAIT = SettingLevel.DOMAIN_WAIT.level();
+    public static final int DOMAIN_WAIT = 12;
 
     /** An elastic gang can shrink by domains and gives up broken slices, and a task takes the nearest spare. */
     public static final int SHRINK_BY_DOMAIN = 12;
@@ -282,8 +282,8 @@ public final class FeatureLevels {
     /** The rest of a broken slice stays until the scheduler has a use for its leaving. */
     public static final int BROKEN_SLICES_STAY = 13;
 
-    /** The cluster can limit every wait for few domains. */
-    public static final int MAX_DOMAIN_WAIT = SettingLevel.MAX_DOMAIN_WAIT.level();
+    /** The cluster can limit every wait for few domains, and protect the first minutes of a job. */
+    public static final int MAX_DOMAIN_WAIT = 13;
 
     /** A task keeps its place in its tenant's guarantee through restarts in place and migrations. */
     public static final int SENIORITY = 13;
@@ -336,10 +336,21 @@ public final class FeatureLevels {
     /** A job can have data sets, and then has longer to start before its time limit ends it. */
     public static final int DATA_SETS = 13;
 
+    /**
+     * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
+     * the levels up to this one, because stored logs have entries of each.
+     */
+    public static final int OLDEST_SERVED = 13;
+
     /** This is the highest level whose entries this build applies, and that of new clusters. */
-    public static final int NEWEST = 13;
+    public static final int NEWEST = 14;
 
     private FeatureLevels() {}
+
+    /** Returns whether a cluster is new, or has at least {@link #OLDEST_SERVED}. */
+    public static boolean isServed(ClusterMeta meta) {
+        return meta.getClusterId().isEmpty() || meta.getFeatureLevel() >= OLDEST_SERVED;
+    }
 
     /** Returns the conditions that the ledger heeds at this level. */
     public static Predicate<DeviceCondition> deviceConditions(int level) {

@@ -2,7 +2,6 @@ package io.surestate.statemachine.resource;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
-import io.surestate.api.field.SettingLevel;
 import io.surestate.api.limits.JobClassLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;

@@ -4,8 +4,6 @@ import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.field.MinRunTimes;
-import io.surestate.api.field.SettingLevel;
-import io.surestate.api.field.StoredQueueSettings;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ClusterQueueSettings;

@@ -100,7 +100,7 @@ public final class TenantHandler {
     }
 
     /** The feature level from which all servers apply this update alike. */
-    public static int levelFor(TenantUpdate update) {
+    private static int levelFor(TenantUpdate update) {
         if (update.hasPreallocate()) {
             return FeatureLevels.PREALLOCATION;
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.surestate.api.field.SettingLevel;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.QueueSettings;

@@ -3,8 +3,6 @@ package io.surestate.testkit.cluster;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.config.ServerConfig;
-import io.surestate.server.subsystem.backup.BackupConfig;
-import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,15 +132,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public void startServer(ServerConfig config, String... options) {
-        String yaml = ConfigFile.write(config);
-        // Released servers refuse a section that they do not know.
-        if (config.webhooks().equals(WebhookConfig.NONE)) {
-            yaml = yaml.replaceFirst("(?m)^webhooks:.*\\n(?: .*\\n?)*", "");
-        }
-        if (config.backup().equals(BackupConfig.NONE)) {
-            yaml = yaml.replaceFirst("(?m)^backup:.*\\n(?: .*\\n?)*", "");
-        }
-        List<String> arguments = new ArrayList<>(List.of("--config", write(config.serverId(), yaml)));
+        List<String> arguments =
+                new ArrayList<>(List.of("--config", write(config.serverId(), ConfigFile.write(config))));
         arguments.addAll(List.of(options));
         start(config.serverId(), "io.surestate.server.ServerMain", arguments);
     }

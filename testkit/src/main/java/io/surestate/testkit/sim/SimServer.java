@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** One server: a real core whose threads are events. A crash drops the core; its log and snapshots stay. Not thread-safe. */
@@ -161,6 +162,7 @@ final class SimServer {
                 MemoryLimits.ofHeap(HEAP_BYTES),
                 seen(),
                 this::notLeader,
+                () -> CompletableFuture.failedFuture(new IllegalStateException("the feature level is served")),
                 this::failed);
     }
 

@@ -22,18 +22,17 @@ import org.junit.jupiter.api.Test;
 /** Checks the option {@code job_field} of every field in a job's spec. */
 class JobFieldDeclarationsTest {
     @Test
-    void everyFieldDeclaresItsLevelItsAudienceAndItsUpdates() {
+    void everyFieldDeclaresItsAudienceAndItsUpdates() {
         assertThat(DeclaredField.all().map(DeclaredField::path)).contains("groups.resources.devices.capabilities");
         assertThat(DeclaredField.all()
                         .filter(field -> !isComplete(field.declaration()))
                         .map(DeclaredField::path))
-                .as("fields without (job_field) = {level: ..., visible_to: ..., update: ...}")
+                .as("fields without (job_field) = { visible_to: ..., update: ...}")
                 .isEmpty();
     }
 
     private static boolean isComplete(JobField declared) {
-        return declared.getLevel() >= FeatureLevels.FIRST
-                && declared.getLevel() <= FeatureLevels.NEWEST
+        return declared.getLevel() <= FeatureLevels.NEWEST
                 && declared.getVisibleToValue() != 0
                 && declared.getUpdateValue() != 0;
     }
@@ -54,7 +53,6 @@ class JobFieldDeclarationsTest {
             assertThat(declared.getLevel())
                     .as("the level of %s, which no release knows", name)
                     .isEqualTo(FeatureLevels.NEWEST);
-            assertThat(declared.getCheckedBy()).as(name).isEqualTo(JobField.Checker.SERVERS_AND_CLIENTS);
         });
     }
 

@@ -110,7 +110,7 @@ final class JobPage {
     }
 
     private static String rules(JobField declared) {
-        return (declared.getLevel() > 1 ? " It needs feature level " + declared.getLevel() + "." : "")
+        return (declared.getLevel() > 0 ? " It needs feature level " + declared.getLevel() + "." : "")
                 + switch (declared.getUpdate()) {
                     case WHILE_PENDING -> " It can be changed while the job is pending.";
                     case WHILE_LIVE -> " It can be changed until the job ends.";

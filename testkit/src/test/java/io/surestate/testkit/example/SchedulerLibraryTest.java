@@ -24,13 +24,11 @@ import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.upgrade.Release;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -364,22 +362,6 @@ class SchedulerLibraryTest extends SchedulerFixture {
         String hub = ssctl("token create hub --role portal --tenant physics").strip();
 
         start(command, Map.of("SSCTL_CA", ca, "SSCTL_TOKEN", hub)).awaitLog("portal:hub:ann");
-    }
-
-    @Test
-    void worksBesideTheReleaseWithoutLeasesPlacerAndStream() throws Exception {
-        use(ClusterLayout.of(directory, 1).withDefaultTiming());
-        closing(ProcessCluster.start(layout, Release.V0_4_0.classPath()));
-        startNodes(1);
-        for (Library library : List.of(Library.JAVA, Library.DEBIAN_PYTHON)) {
-            try (SchedulerCopy copy = start(library.bestFit(), Map.of())) {
-                String name = library.name().toLowerCase(Locale.ROOT).replace('_', '-');
-                awaitReason(submit(name + "-spread", "", "topology: {spread: node}"), "version 0.5.0");
-                awaitSuccess(submit(name, "", WHOLE_NODE + ", " + BRIEFLY));
-                copy.awaitLog("have no leases");
-            }
-        }
-        assertCommands(Library.DEBIAN_PYTHON, "unary", "streamed: [] acknowledged: True");
     }
 
     @ParameterizedTest

@@ -7,9 +7,8 @@ import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 
-/** Every later version supports the data and calls of these releases. {@code .ci/release} builds their programs. */
+/** Every later version opens the data of these releases. {@code .ci/release} builds the programs of the newest. */
 public enum Release {
     V0_1_0("0.1.0", 1),
     V0_2_0("0.2.0", 7),
@@ -17,7 +16,8 @@ public enum Release {
     V0_4_0("0.4.0", 9),
     V0_5_0("0.5.0", 10),
     V0_6_0("0.6.0", 11),
-    V0_7_0("0.7.0", 12);
+    V0_7_0("0.7.0", 12),
+    V0_8_0("0.8.0", 13);
 
     /** {@code .ci/release} exits with this code if the repository lacks the commit. */
     private static final int NO_COMMIT = 3;
@@ -32,10 +32,6 @@ public enum Release {
 
     public static Release newest() {
         return values()[values().length - 1];
-    }
-
-    static List<Release> older() {
-        return List.of(values()).subList(0, values().length - 1);
     }
 
     boolean hasLevel(int level) {

@@ -90,10 +90,6 @@ record ReleasedData(Release release, Path directory) {
         return kindsOfRelease().filter(kind -> !ADMIN_KINDS.contains(kind)).toList();
     }
 
-    boolean hasServices() {
-        return release.hasLevel(FeatureLevels.SERVICES);
-    }
-
     boolean hasDeliveries() {
         return release.hasLevel(FeatureLevels.STORED_DELIVERIES);
     }
@@ -129,7 +125,7 @@ record ReleasedData(Release release, Path directory) {
                 "alloc list",
                 "hold list --all",
                 "units list",
-                "countables list",
+                "consumables list",
                 "rules list",
                 "ledger history gang"));
         if (release.hasLevel(FeatureLevels.TENANTS)) {
@@ -145,11 +141,16 @@ record ReleasedData(Release release, Path directory) {
         if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
             lists.addAll(List.of("job get once", "job get elastic", "job events resumed"));
         }
+        if (release.hasLevel(FeatureLevels.LEASES)) {
+            lists.addAll(List.of("job get staged", "job get sharing", "cluster queue"));
+        }
         return lists;
     }
 
     Path expected(String command) {
-        return directory.resolve("expected").resolve(command.replace(' ', '-') + ".json");
+        return directory
+                .resolve("expected")
+                .resolve(command.replace("consumables ", "countables ").replace(' ', '-') + ".json");
     }
 
     /** This file holds a revision and the digest at it. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.NodeState;
@@ -16,6 +17,7 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.RestoreAssembly;
 import io.surestate.server.replication.disk.Directories;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.CapturedLog;
 import io.surestate.testkit.cluster.ClusterLayout;
@@ -31,12 +33,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data directories of a server and an agent, as the programs of each release left them when they were killed, are opened whole. */
 @ExtendWith(ReleasedAddressLock.class)
@@ -78,7 +78,15 @@ class ReleasedDataTest {
         for (String key : List.of("strictSlurm", "slurmEdition")) {
             before.findParents(key).forEach(settings -> ((ObjectNode) settings).remove(key));
         }
-        assertThat(JsonPart.missing(before, json.readTree(now))).as(command).isEmpty();
+        JsonNode after = json.readTree(now);
+        if (command.equals("rules list") && !data.release().hasLevel(FeatureLevels.JOB_TYPES)) {
+            // The raise has added this type.
+            assertThat(Iterables.removeIf(
+                            after.path("rules"),
+                            rules -> rules.path("type").asText().equals("INFERENCE")))
+                    .isTrue();
+        }
+        assertThat(JsonPart.missing(before, after)).as(command).isEmpty();
     }
 
     private void assertHasObjectsAsBefore(String kind) throws IOException {
@@ -88,25 +96,11 @@ class ReleasedDataTest {
         assertPrintsAsBefore("get " + kind);
     }
 
-    @Test
-    @Tag("safety")
-    void backupOfTheNewestReleaseIsRestored() throws Exception {
-        assertBackupIsRestored(Release.newest());
-    }
-
     /** The first release had no backups. */
-    static List<Release> olderWithBackups() {
-        return Release.older().subList(1, Release.older().size());
-    }
-
     @ParameterizedTest
-    @MethodSource("olderWithBackups")
-    @Tag("upgrades")
-    void backupOfAnOlderReleaseIsRestored(Release release) throws Exception {
-        assertBackupIsRestored(release);
-    }
-
-    private void assertBackupIsRestored(Release release) throws Exception {
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0")
+    @Tag("safety")
+    void backupOfTheReleaseIsRestored(Release release) throws Exception {
         unpack(release);
         String yaml = ConfigFile.write(layout.config(0)).replaceFirst("clusterId: .*", "clusterId: restored");
         ServerConfig config =
@@ -117,12 +111,28 @@ class ReleasedDataTest {
         try (ServerAssembly restored = new ServerAssembly(config, FirstStart.REFUSED, faults::add);
                 Api api = Api.of(layout)) {
             restored.start(ServiceManager.ofThisProcess());
-            await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
+            awaitRaise(api);
             for (String command : List.of("job events failed", "job get sweep", "reservation list", "rules list")) {
                 assertPrintsAsBefore(command);
             }
         }
         assertThat(faults).isEmpty();
+    }
+
+    /** Nobody asks for this raise, and it goes no further, so the last release can still open the data. */
+    private static void awaitRaise(Api api) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> api.status().getMeta().getFeatureLevel() == FeatureLevels.OLDEST_SERVED);
+    }
+
+    private void assertHasAllAsBefore() throws IOException {
+        for (String command : data.lists()) {
+            assertPrintsAsBefore(command);
+        }
+        for (String kind : data.kinds()) {
+            assertHasObjectsAsBefore(kind);
+        }
     }
 
     @ParameterizedTest
@@ -136,18 +146,13 @@ class ReleasedDataTest {
                 ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             servers.restart(0);
-            await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
+            awaitRaise(api);
             String[] digest = Files.readString(data.digest()).split(" ", -1);
             assertThat(Digests.of(layout, 0, Long.parseLong(digest[0])).getDigest())
                     .isEqualTo(digest[1]);
             // A job shows what was learned from history, which a leader reads in the background.
             await().atMost(SOON).until(() -> predictions.contains("Predictors trained"));
-            for (String command : data.lists()) {
-                assertPrintsAsBefore(command);
-            }
-            for (String kind : data.kinds()) {
-                assertHasObjectsAsBefore(kind);
-            }
+            assertHasAllAsBefore();
             if (data.hasDeliveries()) {
                 await().atMost(SOON).until(() -> !webhook.bodies().isEmpty());
                 assertThat(webhook.bodies().get(0)).contains(ReleasedWebhook.JOB, "SUCCEEDED");
@@ -169,6 +174,7 @@ class ReleasedDataTest {
                     .content()
                     .contains("Reattached to the task")
                     .doesNotContain("Corrupt journal");
+            assertThat(ssctl("cluster", "level", "--raise")).isEqualTo("feature level: " + FeatureLevels.NEWEST + "\n");
             if (data.hasResources()) {
                 assertJobGetsItsSecretAndUpload(api);
                 servers.stop(0);

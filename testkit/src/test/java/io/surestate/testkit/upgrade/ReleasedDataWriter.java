@@ -3,11 +3,11 @@ package io.surestate.testkit.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.cli.setup.SecretKeyFile;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -25,8 +25,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code .ci/test ReleasedDataWriter -Dreleased.data=V0_7_0}.
+ * Makes the data of {@link ReleasedDataTest} with the programs of the newest release:
+ * {@code .ci/test ReleasedDataWriter -Dreleased.data}.
  */
 @ExtendWith(ReleasedAddressLock.class)
 class ReleasedDataWriter {
@@ -42,57 +42,39 @@ class ReleasedDataWriter {
     @Test
     @EnabledIfSystemProperty(named = "released.data", matches = ".*")
     void writesTheData() throws Exception {
-        Release release = Release.valueOf(System.getProperty("released.data"));
+        Release release = Release.newest();
         ReleasedData data = new ReleasedData(release, directory);
         layout = data.layout();
         released = release.classPath();
         Files.createDirectories(directory.resolve("expected"));
         ReleasedResourcesWriter resources = new ReleasedResourcesWriter(data, released);
         ReleasedWebhook webhook = new ReleasedWebhook(layout);
-        if (!data.hasDeliveries()) {
-            Files.delete(layout.webhooksFile());
-        }
         try (webhook;
                 ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             cluster.useClassPath("s1", released);
-            if (data.hasResources()) {
-                SecretKeyFile.create(layout.secretKeyFile());
-                resources.writeAsAdmin();
-                cluster.restartServer(0);
-            } else {
-                cluster.bootstrapServer(0);
-            }
+            SecretKeyFile.create(layout.secretKeyFile());
+            resources.writeAsAdmin();
+            cluster.restartServer(0);
             cluster.useClassPath(AGENT, released);
             cluster.useClassPath("fake", released);
             cluster.startAgent(AGENT, "0", "1Gi");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
             ssctl("job", "run", "--name", "prints", "--", "echo", "hello");
             awaitPhase(api, "prints", JobPhase.JOB_PHASE_SUCCEEDED);
-            if (release.hasLevel(FeatureLevels.STEP_RECORDS)) {
-                runSteps(data);
-            }
+            runSteps(data);
             ssctl("job", "run", "--name", "runs", "--", "sleep", "3600");
             awaitPhase(api, "runs", JobPhase.JOB_PHASE_RUNNING);
             cluster.startFakeNodes("fake", "3x8");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 4);
-            if (data.hasResources()) {
-                resources.write(api);
-            }
+            resources.write(api);
             fill(api);
-            if (release.hasLevel(FeatureLevels.TENANTS)) {
-                fillQueue(api);
-                if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
-                    fillClasses(api);
-                }
-                if (release.hasLevel(FeatureLevels.USAGE_SUMS)) {
-                    fillAccounting(api);
-                }
-                if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
-                    fillDomainsAndReruns(api);
-                }
-                ssctl("backup", data.backup().toString());
-            }
+            fillQueue(api);
+            fillClasses(api);
+            fillAccounting(api);
+            fillDomainsAndReruns(api);
+            fillLeasesAndMaintenance();
+            ssctl("backup", data.backup().toString());
             await().atMost(SOON).until(this::hasSnapshot);
             run("later", 1, "FAKE_RUN_MILLIS=0");
             awaitPhase(api, "later", JobPhase.JOB_PHASE_SUCCEEDED);
@@ -258,10 +240,27 @@ class ReleasedDataWriter {
         ssctl("node", "cordon", api.nodes().getNodes(0).getName(), "--reason", "fan noise");
     }
 
+    /** Stores what a release with leases and rolling maintenance has besides. */
+    private void fillLeasesAndMaintenance() throws IOException {
+        ssctl("cluster queue --max-domain-wait 1h --min-run-time 5m".split(" ", -1));
+        String hold = new ObjectMapper()
+                .readTree(ssctl("hold", "list", "-o", "json"))
+                .findValue("id")
+                .asText();
+        ssctl("hold", "renew", hold, "--ttl", "168h");
+        submitHeld("staged", """
+                checkpoint: {interval: 1h, signal: SIGUSR1, beforeShrink: true},
+                groups: [{name: main, count: 2, minCount: 1, keepFirstTask: true, command: [train],
+                  dataSets: [{name: w, path: /w, version: v1}]}]""");
+        submitHeld("sharing", "imexChannel: kv, resources: {gpu: 1}, command: serve");
+        ssctl("maintenance", "start", "driver", "fake-00002", "--reason", "driver 590");
+        ssctl("maintenance", "pause", "driver");
+    }
+
     private void submitHeld(String name, String keys) throws IOException {
         Path job = Files.writeString(
                 directory.resolve(name + ".yaml"), "{name: %s, held: true, %s}".formatted(name, keys));
-        ssctl("job", "submit", "-f", job.toString());
+        ssctl("job", "submit", "--allow-future", "-f", job.toString());
     }
 
     private String ssctl(String... arguments) throws IOException {

@@ -47,9 +47,7 @@ record ReleasedResourcesWriter(ReleasedData data, String classPath) {
                             policy.getMeasurements(0),
                             policy.getRoots().indent(4),
                             policy.getCollateral(0).indent(4)));
-            if (data.hasMembers()) {
-                new ReleasedMembersWriter(data, classPath).write(layout);
-            }
+            new ReleasedMembersWriter(data, classPath).write(layout);
             for (String kind : data.adminKinds()) {
                 Files.writeString(data.expected("get " + kind), admin.run("get", kind, "-o", "json"));
             }
@@ -69,18 +67,14 @@ record ReleasedResourcesWriter(ReleasedData data, String classPath) {
                 ---
                 fabricpool: {name: nvme-0, type: STORAGE, capacity: 100Ti, domain: {rack: fake-rack-0}}
                 """.formatted(ReleasedData.AGENT));
-        if (data.hasServices()) {
-            apply(ssctl, "service: {name: chat, replicas: 0, template: {command: serve, ports: [http]}}");
-            apply(ssctl, "historylimits: {maxAge: 36500d, maxSize: 8Gi}");
-            ssctl.runWithInput(
-                    "{name: watched, held: true, stall: {timeout: 10m}, ports: [metrics], command: train}",
-                    "job submit -f -".split(" ", -1));
-        }
-        if (data.hasDeliveries()) {
-            ssctl.run(("job run --name " + ReleasedWebhook.JOB + " --notify " + ReleasedWebhook.URL
-                            + " --gpus 8 -e FAKE_RUN_MILLIS=0 --wait -- train")
-                    .split(" ", -1));
-        }
+        apply(ssctl, "service: {name: chat, replicas: 0, template: {command: serve, ports: [http]}}");
+        apply(ssctl, "historylimits: {maxAge: 36500d, maxSize: 8Gi}");
+        ssctl.runWithInput(
+                "{name: watched, held: true, stall: {timeout: 10m}, ports: [metrics], command: train}",
+                "job submit -f -".split(" ", -1));
+        ssctl.run(("job run --name " + ReleasedWebhook.JOB + " --notify " + ReleasedWebhook.URL
+                        + " --gpus 8 -e FAKE_RUN_MILLIS=0 --wait -- train")
+                .split(" ", -1));
         ssctl.runWithInput("a secret\n", "secret", "set", "word");
         Path upload = Files.createDirectory(data.directory().resolve("upload"));
         Files.writeString(upload.resolve("run.sh"), "echo \"$WORD and an upload\"\n");

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the {@code ssctl} of a release in a directory, with only these variables. A command must succeed, unless another exit code is expected. */
+/** Runs the {@code ssctl} of a release in a directory, with only these variables.  A command must succeed. */
 record ReleasedSsctl(String classPath, Path directory, Map<String, String> environment) {
     /** Returns the output. */
     String run(String... arguments) throws IOException {
@@ -18,10 +18,6 @@ record ReleasedSsctl(String classPath, Path directory, Map<String, String> envir
     }
 
     String runWithInput(String input, String... arguments) throws IOException {
-        return runExpecting(0, input, arguments);
-    }
-
-    String runExpecting(int exitCode, String input, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -44,7 +40,7 @@ record ReleasedSsctl(String classPath, Path directory, Map<String, String> envir
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.onExit().join().exitValue())
                 .as(String.join(" ", arguments))
-                .isEqualTo(exitCode);
+                .isZero();
         return out;
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.RaiseFeatureLevelRequest;
 import io.surestate.api.v1.RequestHeader;
@@ -24,14 +25,13 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** The programs of each release are replaced by those of this version, one after another, while clients submit jobs and a task runs. */
+/** The programs of the last release are replaced by those of this version, one after another, while clients submit jobs and a task runs. */
 class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = "n1";
@@ -42,20 +42,8 @@ class RollingUpgradeTest {
     @Test
     @Tag("safety")
     @Tag("upgrades")
-    void newestReleaseIsReplacedUnderLoad() throws Exception {
-        replaceUnderLoad(Release.newest());
-    }
-
-    /** Each release must be built first, which takes too long for CI. */
-    @ParameterizedTest
-    @MethodSource("io.surestate.testkit.upgrade.Release#older")
-    @Tag("upgrades")
-    void olderReleaseIsReplacedUnderLoad(Release release) throws Exception {
-        replaceUnderLoad(release);
-    }
-
-    private void replaceUnderLoad(Release release) throws Exception {
-        String released = release.classPath();
+    void lastReleaseIsReplacedUnderLoadAndCanReturnUntilTheRaise() throws Exception {
+        String released = Release.newest().classPath();
         ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(200);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
                 Api api = Api.of(layout)) {
@@ -72,31 +60,25 @@ class RollingUpgradeTest {
                 int leader = leader(api);
                 for (int step = 1; step <= 3; step++) {
                     assertRaiseRefused(api);
-                    upgradeServer(cluster, (leader + step) % 3);
+                    replaceServer(cluster, (leader + step) % 3, cluster::useOwnClassPath);
                     load.awaitMore(100);
-                    if (release.hasLevel(FeatureLevels.TENANTS)) {
-                        changeTenantsAndReservations(layout, "t" + step);
-                    }
-                    if (release.hasLevel(FeatureLevels.RESOURCE_KINDS)) {
-                        changeResources(layout, "r" + step);
-                    }
-                    if (release.hasLevel(FeatureLevels.SERVICES)) {
-                        changeServicesAndConsumables(layout, "s" + step);
-                    }
-                    if (release.hasLevel(FeatureLevels.JOB_CLASSES)) {
-                        changeClassesAndMembers(layout, "c" + step);
-                    }
-                    if (release.hasLevel(FeatureLevels.BULK_CHANGES)) {
-                        changeManyJobsAndQueueSettings(layout, "b" + step);
-                    }
-                    if (release.hasLevel(FeatureLevels.DOMAIN_WAIT)) {
-                        changeDomainWaitsAndCordons(layout, "d" + step);
-                    }
+                    changeTenantsAndReservations(layout, "t" + step);
+                    changeResources(layout, "r" + step);
+                    changeServicesAndConsumables(layout, "s" + step);
+                    changeClassesAndMembers(layout, "c" + step);
+                    changeManyJobsAndQueueSettings(layout, "b" + step);
+                    changeDomainWaitsAndCordons(layout, "d" + step);
                     Digests.awaitEqual(layout);
                 }
-                cluster.stopAgent(AGENT);
-                cluster.useOwnClassPath(AGENT);
-                cluster.restartAgent(AGENT);
+                replaceAgent(cluster, cluster::useOwnClassPath);
+                awaitJobOnAgent(api, "upgraded");
+
+                replaceAll(cluster, load, name -> cluster.useClassPath(name, released));
+                awaitJobOnAgent(api, "returned");
+                assertThat(api.status().getMeta().getFeatureLevel()).isEqualTo(FeatureLevels.OLDEST_SERVED);
+                Digests.awaitEqual(layout);
+
+                replaceAll(cluster, load, cluster::useOwnClassPath);
                 assertThat(raise(api)).isEqualTo(FeatureLevels.NEWEST);
                 load.awaitMore(100);
             }
@@ -197,10 +179,33 @@ class RollingUpgradeTest {
         });
     }
 
-    private static void upgradeServer(ProcessCluster cluster, int server) {
+    private static void replaceServer(ProcessCluster cluster, int server, Consumer<String> install) {
         cluster.stopServer(server);
-        cluster.useOwnClassPath("s" + (server + 1));
+        install.accept("s" + (server + 1));
         cluster.restartServer(server);
+    }
+
+    private static void replaceAgent(ProcessCluster cluster, Consumer<String> install) {
+        cluster.stopAgent(AGENT);
+        install.accept(AGENT);
+        cluster.restartAgent(AGENT);
+    }
+
+    private static void replaceAll(ProcessCluster cluster, SubmitLoad load, Consumer<String> install) {
+        for (int server = 0; server < 3; server++) {
+            replaceServer(cluster, server, install);
+            load.awaitMore(20);
+            Digests.awaitEqual(cluster.layout());
+        }
+        replaceAgent(cluster, install);
+    }
+
+    private static void awaitJobOnAgent(Api api, String name) {
+        Job.Builder job = Api.shellJob(name, 1, "true").toBuilder();
+        // It comes before the load, and ends before the reservations begin.
+        job.getSpecBuilder().setPriority(100).setTimeLimitMillis(SOON.toMillis());
+        api.submit(job.build());
+        awaitPhase(api, name, JobPhase.JOB_PHASE_SUCCEEDED);
     }
 
     /** It stops at the first entry of the new level, which an idle cluster does not write by itself. */
@@ -231,16 +236,13 @@ class RollingUpgradeTest {
                 .getFeatureLevel();
     }
 
-    /** The leader refuses because it knows no levels or not this one, or because another server does not support it. */
+    /** The leader refuses because it does not know this level, or because another server does not support it. */
     private static void assertRaiseRefused(Api api) {
         assertThatThrownBy(() -> raise(api))
                 .isInstanceOfSatisfying(
                         SurestateException.class,
                         refused -> assertThat(refused.code())
-                                .isIn(
-                                        ErrorCode.ERROR_CODE_UNSUPPORTED,
-                                        ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
-                                        ErrorCode.ERROR_CODE_ILLEGAL_STATE));
+                                .isIn(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, ErrorCode.ERROR_CODE_ILLEGAL_STATE));
     }
 
     private static void awaitPhase(Api api, String job, JobPhase phase) {

@@ -7,7 +7,6 @@ import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -15,7 +14,6 @@ import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.job.JobChangeLoop;
 import io.surestate.command.job.JobLookup;
 import io.surestate.command.job.Requeues;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,14 +68,9 @@ public final class JobRequeue extends ClusterCommand {
         JobLookup jobs = new JobLookup(session);
         Requeues requeues = new Requeues(session, jobs);
         List<String> ids = ElementIds.of(job, mutation);
-        if (finished) {
-            ClusterLevel.of(session.status().getMeta())
-                    .require(FeatureLevels.REQUEUE_FINISHED, "to requeue a job that has finished");
-        }
         RequeueJobRequest.Builder request =
                 RequeueJobRequest.newBuilder().setHold(hold).setIncludeFinished(finished);
         if (fromStep.isPresent()) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.ROLLBACKS, "for --from-step");
             request.setFromStep(fromStep.get());
         } else if (finished && ids.size() == 1 && mutation.requestId().isEmpty()) {
             ids = jobs.find(session.tenant(), job)

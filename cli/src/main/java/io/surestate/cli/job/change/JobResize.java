@@ -6,12 +6,10 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ResizeJobRequest;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
-import io.surestate.statemachine.decision.FeatureLevels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,9 +61,6 @@ public final class JobResize extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        if (fewestDomains) {
-            ClusterLevel.of(session.status().getMeta()).require(FeatureLevels.SHRINK_BY_DOMAIN, "for --fewest-domains");
-        }
         ResizeJobRequest request = ResizeJobRequest.newBuilder()
                 .setHeader(session.header(mutation.requestId()))
                 .setJob(job)

@@ -6,7 +6,6 @@ import io.surestate.cli.job.submit.SchedulingOptions;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.cluster.ClusterLevel;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -99,12 +98,9 @@ public final class JobUpdate extends ClusterCommand {
         priority.ifPresent(request::setPriority);
         JobPatch patch = patch();
         if (!patch.equals(JobPatch.getDefaultInstance())) {
-            ClusterLevel.of(session.status().getMeta()).requireFor(patch);
             request.setChanges(patch);
         } else if (time.isEmpty() && priority.isEmpty()) {
             throw CliException.usage("change: missing (expected: --time, --priority or another that --help lists)");
-        } else {
-            ClusterLevel.of(session.status().getMeta()).requireJobChanges();
         }
         new JobUpdates(context, session, mutation)
                 .send(job, request.build(), (name, phase) -> context.out().println(name + " updated"));

@@ -41,7 +41,8 @@ record Submission(Job job, boolean defaultMemory) {
 
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
-        NeededLevel needed = NeededLevel.forClients(job.getSpec());
+        // A server that does not know a field would drop it, and report success.
+        NeededLevel needed = NeededLevel.of(job.getSpec());
         if (!needed.equals(NeededLevel.ANY) && session.status().getMeta().getFeatureLevel() < needed.level()) {
             throw CliException.refused("ILLEGAL_STATE: " + needed.path()
                     + ": set (expected: a cluster at feature level " + needed.level() + ")");
@@ -86,7 +87,7 @@ record Submission(Job job, boolean defaultMemory) {
         return ExitCode.DONE;
     }
 
-    /** The job is valid even if the servers are too old or too busy to explain it. */
+    /** The job is valid even if the servers are too busy to explain it. */
     private static void explain(CliContext context, Session session, Job job) {
         context.err().print(SizeReports.show(SizeReports.of(session, job)));
         try {
@@ -98,10 +99,8 @@ record Submission(Job job, boolean defaultMemory) {
                             .build());
             context.err().print("\n" + ExplanationView.show(reply, Ages.of(session.status())));
         } catch (SurestateException refused) {
-            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {
-                context.err()
-                        .println("ssctl: no expected start: " + refused.detail().getMessage());
-            }
+            context.err()
+                    .println("ssctl: no expected start: " + refused.detail().getMessage());
         }
     }
 

@@ -3,12 +3,10 @@ package io.surestate.cli.job.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.SubmitterIds;
-import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
-import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.cli.CommandRun;
@@ -34,12 +32,6 @@ class JobOptionsTest {
         return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address(), "DATA", "/d"), input, line.split(" ", -1));
     }
 
-    private void atLevel(int level) {
-        cluster.alsoInStatus = GetStatusResponse.newBuilder()
-                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(level))
-                .build();
-    }
-
     private JobSpec submit(String input, String line) {
         CommandRun run = ssctl(input, line);
         assertThat(run.code()).as(run.err()).isZero();
@@ -48,7 +40,6 @@ class JobOptionsTest {
 
     @Test
     void aRepeatedPortReachesTheServerWhichRefusesIt() {
-        atLevel(9);
         assertThat(submit("", "job run --ports a,a -- x").getPortsList()).containsExactly("a", "a");
         assertThat(submit("{name: a, command: x, ports: [a]}", "job submit -f - --ports a,b")
                         .getPortsList())
@@ -64,7 +55,6 @@ class JobOptionsTest {
                 "--memory 8Gi --cpu 2 --auto-size memory,cpu | {memory: 8Gi, cpu: 2, auto: [memory, cpu]}"
             })
     void learnedAmountsMeanTheSameAsInAJobFile(String options, String resources) {
-        atLevel(8);
         Resources fromFile = submit("{name: a, command: x, resources: " + resources + "}", "job submit -f -")
                 .getGroups(0)
                 .getResources();
@@ -85,7 +75,6 @@ class JobOptionsTest {
 
     @Test
     void powerAndPooledAmountsMeanTheSameAsInAJobFile() {
-        atLevel(8);
         assertThat(submit(
                                 "",
                                 "job run --memory 1Gi --power-cap 0.4kW --power-min 200 --cpu-freq 2GHz --pooled-memory 1Ti --pooled-storage 2Ti -- x")
@@ -102,7 +91,6 @@ class JobOptionsTest {
     @ValueSource(
             strings = {"--cpu-freq 2400", "--cpu-freq 0GHz", "--cpu-freq 2400GHz", "--power-cap 0", "--power-min 0W"})
     void refusesAFrequencyOrPowerThatNoHardwareHas(String option) {
-        atLevel(8);
         assertThat(ssctl("", "job run " + option + " -- x").err()).contains(option.split(" ", -1)[0] + ": ");
         assertThat(cluster.submitted).isEmpty();
     }
@@ -110,7 +98,6 @@ class JobOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"max", "min"})
     void refusesZeroWattsInAJobFile(String key) {
-        atLevel(8);
         assertThat(ssctl("{name: a, command: x, resources: {power: {" + key + ": 0W}}}", "job submit -f -")
                         .err())
                 .contains(key);
@@ -127,17 +114,9 @@ class JobOptionsTest {
         "--auto-size share --gpus 1, false"
     })
     void warnsOfARequestWithoutEffect(String options, boolean warns) {
-        atLevel(8);
         CommandRun run = ssctl("", "job run " + options + " -- x");
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err().contains("has no effect")).isEqualTo(warns);
-    }
-
-    @Test
-    void anOldClusterWouldRunALearnedSizeWithoutALimit() {
-        atLevel(7);
-        assertThat(ssctl("", "job run --memory auto -- x").err()).contains("feature level 8");
-        assertThat(cluster.submitted).isEmpty();
     }
 
     @ParameterizedTest

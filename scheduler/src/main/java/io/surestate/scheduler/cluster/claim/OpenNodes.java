@@ -20,7 +20,6 @@ import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.LinkedHashSet;
@@ -192,7 +191,7 @@ public record OpenNodes(
      */
     public List<Window> windowsAhead(Job job) {
         ClusterState state = tracker.state();
-        if (calendar.windows().isEmpty() || state.meta().getFeatureLevel() < FeatureLevels.STAYS_UNTIL_WINDOW) {
+        if (calendar.windows().isEmpty()) {
             return List.of();
         }
         List<String> own = Stream.concat(

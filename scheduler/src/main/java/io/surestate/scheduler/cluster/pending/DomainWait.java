@@ -55,7 +55,7 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
         return Math.min(slack / 2, slack - DEADLINE_MARGIN_MILLIS);
     }
 
-    /** A draft has no recorded time, nor has a running job or one that was queued below feature level 12. */
+    /** A draft has no recorded time, nor has a running job or one that an earlier release has queued. */
     private static long eligibleMillis(ClusterMeta meta, Job job) {
         long recorded = job.getStatus().getEligibleClusterMillis();
         return Math.max(

@@ -1,6 +1,5 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.AgentFeatures;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Device;
@@ -65,7 +64,7 @@ final class GangParts {
                     .toList();
             List<Allocation> tasks =
                     own.stream().filter(one -> !AllocationStates.isSpare(one)).toList();
-            boolean shrinks = ElasticMembership.canShrink(entry, group) && !tasks.isEmpty() && canSignalAll(state, job);
+            boolean shrinks = ElasticMembership.canShrink(entry, group) && !tasks.isEmpty();
             core.addAll(shrinks ? divide(state, group, tasks) : tasks);
             boolean sliced = group.getTopology().getSliceTasks() > 0;
             own.stream()
@@ -79,14 +78,6 @@ final class GangParts {
         parts.add(new Part(Role.CORE, "", -1, core));
 
         parts.sort(Comparator.comparing(Part::role));
-    }
-
-    /** An older agent sends the checkpoint signal only to a task that stops, so a gang that needs it there is stopped whole. */
-    private boolean canSignalAll(ClusterState state, Job job) {
-        return job.getSpec().getCheckpoint().getSignalValue() == 0
-                || all.stream()
-                        .flatMap(one -> state.node(one.getNode()).stream())
-                        .allMatch(node -> AgentFeatures.takesCheckpointRequests(node.node()));
     }
 
     /** Adds the group's slices against the {@link ShrinkOrder}, except for the first task's, which it returns. */

@@ -28,7 +28,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -70,12 +69,6 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                     Authorizer.tenant(request.getHeader().getTenant()),
                     Envelope.newBuilder()
                             .setCreateToken(CreateToken.newBuilder().setToken(validated(request))),
-                    view -> switch (request.getRole()) {
-                        case ROLE_METRICS -> Problems.belowLevel(view, FeatureLevels.METRICS_ROLE);
-                        case ROLE_PORTAL -> Problems.belowLevel(view, FeatureLevels.PORTALS);
-                        case ROLE_MEMBER -> Problems.belowLevel(view, FeatureLevels.MEMBERS);
-                        default -> Optional.empty();
-                    },
                     done -> CreateTokenResponse.newBuilder()
                             .setToken(done.outcome().getToken())
                             .setRevision(done.revision())

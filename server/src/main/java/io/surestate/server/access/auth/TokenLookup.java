@@ -2,19 +2,16 @@ package io.surestate.server.access.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
 import io.surestate.api.access.Portals;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.JobVisibility;
-import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.server.access.login.LoginIdentities;
 import io.surestate.server.api.FormerMembers;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.federation.RegionTokens;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.tls.LoginToken;
@@ -61,20 +58,14 @@ final class TokenLookup {
         return logins.of(state.get(), token, host);
     }
 
-    /** Adds what the access policy lets a member see. Throws while some server may not know that role. */
+    /** Adds what the access policy lets a member see.  */
     Identity withPolicy(Identity caller) {
         if (!new Visibility(caller).isMember()) {
             return caller;
         }
-        ClusterState now = state.get();
-        int level = caller.getRole() == Role.ROLE_PORTAL ? FeatureLevels.PORTALS : FeatureLevels.MEMBERS;
-        if (now.meta().getFeatureLevel() < level) {
-            throw Authenticator.refusal("role: " + Roles.name(caller.getRole())
-                    + " (expected: a cluster at feature level " + level + " for it)");
-        }
         JobVisibility configured = FormerMembers.includes(caller)
                 ? JobVisibility.JOB_VISIBILITY_OWN
-                : ResourceKinds.ACCESS.of(now).getJobVisibility();
+                : ResourceKinds.ACCESS.of(state.get()).getJobVisibility();
         return caller.toBuilder()
                 .setJobVisibility(
                         configured == JobVisibility.JOB_VISIBILITY_UNSPECIFIED

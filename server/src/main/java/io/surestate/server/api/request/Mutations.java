@@ -16,6 +16,7 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.LevelGuard;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.RestoreGuard;
@@ -102,7 +103,9 @@ public final class Mutations {
                 : envelope.getCommitPlan().getPlan();
         RestoreGuard.checkRevision(reads.newest(), "plan.seenRevision", plan.getSeenRevision());
         boolean isAdmin = isAdmin();
-        Function<StateView, Optional<Refused>> refusal = view -> memory.refusal(view.state(), envelope, isAdmin)
+        // A request passes the guard of the transport if this server has yet to replay its log.
+        Function<StateView, Optional<Refused>> refusal = view -> LevelGuard.refusal(view, ask.method())
+                .or(() -> memory.refusal(view.state(), envelope, isAdmin))
                 .or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
                         ? reads.linearizable().thenApply(Callers.bound(view -> validate(view, refusal, envelope)))

@@ -139,11 +139,10 @@ public final class ObjectShares {
         }
     }
 
-    /** Below the feature level of the reserves, apply enforces the common limit. */
     private record Share(String what, int common, ErrorCode code) {
         Optional<Refused> refusal(ClusterMeta meta, String principal, long used, LongSupplier own, long more) {
             int max = Reserves.limit(meta, common);
-            if (more == 0 || max == common || new SharedLimit(common, max).admits(used, own, more)) {
+            if (more == 0 || new SharedLimit(common, max).admits(used, own, more)) {
                 return Optional.empty();
             }
             String message = what + ": " + (used + more) + " (expected: at most " + common + "; " + principal

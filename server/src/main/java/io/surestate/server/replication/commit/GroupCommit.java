@@ -13,7 +13,6 @@ import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.share.SharedCounter;
 import io.surestate.server.share.SharedLimit;
 import io.surestate.statemachine.AppliedEntry;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -303,7 +302,7 @@ public final class GroupCommit {
 
     /** That of the cluster; servers that do not support what a command raises it to must stop at this very entry. */
     private int level(List<Envelope> commands) {
-        int present = Math.max(FeatureLevels.FIRST, cluster.get().getFeatureLevel());
+        int present = cluster.get().getFeatureLevel();
         return commands.stream().mapToInt(GroupCommit::levelAfter).reduce(present, Math::max);
     }
 

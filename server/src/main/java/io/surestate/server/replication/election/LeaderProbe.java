@@ -66,7 +66,7 @@ final class LeaderProbe {
         return answered.get();
     }
 
-    /** The highest commit index that the leader has reported; 0 from one of 0.3.0. */
+    /** The highest commit index that the leader has reported. */
     long committed() {
         return committed.get();
     }

@@ -57,7 +57,7 @@ public final class ServerChannels implements AutoCloseable {
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         // gRPC would follow the JVM's proxy settings, which are meant for an OIDC provider.
         return builder.proxyDetector(target -> null)
-                .userAgent(Headers.CURRENT_USER_AGENT)
+                .userAgent(Headers.USER_AGENT)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                 .keepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(ClientLimits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)

@@ -147,28 +147,32 @@ final class RatisMembers implements Membership {
 
     @Override
     public boolean isCommitted() {
+        return division()
+                .filter(division -> {
+                    RaftConfiguration newest = division.getRaftConf();
+                    return newest.getPreviousPeers().isEmpty()
+                            && newest.getLogEntryIndex()
+                                    <= division.getRaftLog().getLastCommittedIndex();
+                })
+                .isPresent();
+    }
+
+    private Optional<RaftServer.Division> division() {
         try {
-            RaftServer.Division division = server.getDivision(groupId);
-            RaftConfiguration newest = division.getRaftConf();
-            return newest.getPreviousPeers().isEmpty()
-                    && newest.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
+            return Optional.of(server.getDivision(groupId));
         } catch (IOException notThereYet) {
-            return false;
+            return Optional.empty();
         }
     }
 
     /** A leader appends the final configuration only after the joint one is committed, so only that has such servers. */
     @Override
     public List<Voter> leaving() {
-        try {
-            RaftConfiguration newest = server.getDivision(groupId).getRaftConf();
-            return newest.getPreviousPeers().stream()
-                    .filter(peer -> !newest.getCurrentPeers().contains(peer))
-                    .map(this::toVoter)
-                    .toList();
-        } catch (IOException notThereYet) {
-            return List.of();
-        }
+        return voters.unlessInstalling(() -> division().map(RaftServer.Division::getRaftConf)).stream()
+                .flatMap(newest -> newest.getPreviousPeers().stream()
+                        .filter(peer -> !newest.getCurrentPeers().contains(peer)))
+                .map(this::toVoter)
+                .toList();
     }
 
     private CompletableFuture<Void> change(List<RaftPeer> from, List<RaftPeer> to) {

@@ -33,6 +33,11 @@ final class StableVoters implements ServerInterceptor {
         return chunks > 0 ? before : ratis.get();
     }
 
+    /** Returns what is read of the configuration, or nothing while a chunk is handled. */
+    synchronized <T> Optional<T> unlessInstalling(Supplier<Optional<T>> read) {
+        return chunks > 0 ? Optional.empty() : read.get();
+    }
+
     private synchronized void count(int more) {
         before = get();
         chunks += more;

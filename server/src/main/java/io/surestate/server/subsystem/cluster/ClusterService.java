@@ -13,7 +13,6 @@ import io.surestate.api.v1.GetDigestRequest;
 import io.surestate.api.v1.GetDigestResponse;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
-import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.NodeState;
@@ -207,9 +206,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                             .setSetRules(SetRules.newBuilder()
                                     .setRules(request.getRules())
                                     .setReset(request.getReset())),
-                    view -> request.getRules().getType() == JobType.JOB_TYPE_INFERENCE
-                            ? Problems.belowLevel(view, FeatureLevels.JOB_TYPES)
-                            : Optional.empty(),
                     done -> SetRulesResponse.newBuilder()
                             .setMeta(done.outcome().getMeta())
                             .setRevision(done.revision())
@@ -239,9 +235,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     tenant,
                     Envelope.newBuilder()
                             .setSetHistoryLimits(SetHistoryLimits.newBuilder().setLimits(request.getLimits())),
-                    view -> request.getLimits().getDetailsFirst()
-                            ? Problems.belowLevel(view, FeatureLevels.USAGE_SUMS)
-                            : Optional.empty(),
                     done -> SetHistoryLimitsResponse.newBuilder()
                             .setMeta(done.outcome().getMeta())
                             .setRevision(done.revision())

@@ -100,7 +100,7 @@ public final class ServerRegistry {
      * Lists this server first, and those that do not answer as UNREACHABLE. A server is listed until its removal is committed, because
      * it exits once a leader omits it.
      */
-    CompletableFuture<ListServersResponse> all() {
+    public CompletableFuture<ListServersResponse> all() {
         List<CompletableFuture<Server>> others = Stream.concat(log.voters().stream(), membership.leaving().stream())
                 .distinct()
                 .filter(voter -> !voter.id().equals(self.addresses().id()))

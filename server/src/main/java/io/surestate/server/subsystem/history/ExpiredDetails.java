@@ -10,7 +10,6 @@ import io.surestate.log.v1.TrimmedEvent;
 import io.surestate.log.v1.TrimmedJob;
 import io.surestate.server.api.JobSummary;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.row.IndexRows;
 import java.util.Optional;
@@ -38,11 +37,6 @@ public final class ExpiredDetails {
 
     private ExpiredDetails() {}
 
-    /** Returns whether the cluster deletes details before records. */
-    public static boolean areDeletedFirst(ClusterMeta meta) {
-        return meta.getHistoryLimits().getDetailsFirst() && meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
-    }
-
     /** Returns the bytes that a finished job takes less without its details. */
     public static int bytesOf(HistoryRecords records, Job job) {
         return trim(records, TrimmedJob.newBuilder().setJob(job));
@@ -53,7 +47,7 @@ public final class ExpiredDetails {
         ClusterMeta meta = view.state().meta();
         long most = meta.getHistoryLimits().getBytes();
         long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
-        if (excess <= 0 || !areDeletedFirst(meta)) {
+        if (excess <= 0 || !meta.getHistoryLimits().getDetailsFirst()) {
             return Optional.empty();
         }
         HistoryRecords records = view.history().records();

@@ -6,7 +6,6 @@ import io.surestate.log.v1.DeleteHistory;
 import io.surestate.server.subsystem.losses.LossSummation;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.row.HistoryRows;
@@ -65,8 +64,7 @@ final class ExpiredHistory {
      * It then waits for their turn, or until it is too old, or a record that ended later has been deleted.
      */
     private static String turn(ClusterMeta meta, long nowMillis, HistoryRecord record) {
-        boolean late = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
-                && !record.lastRelease().isEmpty()
+        boolean late = !record.lastRelease().isEmpty()
                 && IndexRows.revisionAt(record.lastRelease()) > IndexRows.revisionAt(record.position())
                 && record.endedMillis()
                         > Math.max(meta.getHistoryMarks().getPurgedMillis(), endedBefore(meta, nowMillis));
@@ -131,23 +129,19 @@ final class ExpiredHistory {
     /** Deletion waits for the sums, so that it does not take newer records instead. */
     private static boolean isUnsummed(ClusterMeta meta, HistoryRecord record) {
         if (!record.isJob() && !isCapacity(record)) {
-            return meta.getFeatureLevel() >= FeatureLevels.LEASES
-                    && record.position().compareTo(meta.getHistoryMarks().getNamedSummed()) > 0;
+            return record.position().compareTo(meta.getHistoryMarks().getNamedSummed()) > 0;
         }
-        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
-                && record.lastRelease().compareTo(meta.getHistoryMarks().getSummed()) > 0;
+        return record.lastRelease().compareTo(meta.getHistoryMarks().getSummed()) > 0;
     }
 
     /** A record that a wrong clock has dated in the future does not wait. */
     private static boolean isInUnsummedLosses(ClusterMeta meta, long nowMillis, HistoryRecord record) {
-        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
-                && record.endedMillis() >= meta.getHistoryMarks().getLossesSummedMillis()
+        return record.endedMillis() >= meta.getHistoryMarks().getLossesSummedMillis()
                 && record.endedMillis() <= LossSummation.reachMillis(meta, nowMillis);
     }
 
     private static boolean isUnsummedCapacity(ClusterMeta meta, HistoryRecord record) {
-        return meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS
-                && isCapacity(record)
+        return isCapacity(record)
                 && record.endedMillis() >= meta.getHistoryMarks().getCapacitySummedMillis();
     }
 

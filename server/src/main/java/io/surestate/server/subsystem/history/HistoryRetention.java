@@ -13,7 +13,6 @@ import io.surestate.server.subsystem.history.ExpiredHistory.Found;
 import io.surestate.server.subsystem.losses.LossSummation;
 import io.surestate.server.subsystem.sums.UsageSummation;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -79,16 +78,13 @@ public final class HistoryRetention implements Controller {
     public void poll() {
         StateView view = views.newest();
         ClusterMeta meta = view.state().meta();
-        if (busy
-                || meta.getFeatureLevel() < FeatureLevels.HISTORY_LIMITS
-                || nanos.getAsLong() - pausedNanos < PAUSE_NANOS) {
+        if (busy || nanos.getAsLong() - pausedNanos < PAUSE_NANOS) {
             return;
         }
         long now = clock.millis();
         String after = reached;
-        boolean hasSums = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
         boolean urgent = awaitsLosses;
-        Turn present = hasSums ? turn : Turn.DELETION;
+        Turn present = turn;
         turn = present.next();
         if (meta.getHistoryUncountedBefore() > 0) {
             read(() -> count(view), this::propose);
@@ -102,7 +98,7 @@ public final class HistoryRetention implements Controller {
                             .map(command -> new Found(command, true, after))
                             .orElseGet(() -> ExpiredHistory.next(view, now, after)),
                     this::delete);
-        } else if (hasSums) {
+        } else {
             more = false;
             next();
         }

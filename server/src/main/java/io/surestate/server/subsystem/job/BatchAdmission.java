@@ -9,6 +9,7 @@ import io.surestate.api.Ranges;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.TimeLimits;
 import io.surestate.api.field.DomainWaits;
+import io.surestate.api.field.NeededLevel;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.SchedulingLimits;
@@ -21,7 +22,6 @@ import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -140,8 +140,8 @@ final class BatchAdmission {
     static Optional<Refused> refusal(StateView view, Job job) {
         JobSpec spec = job.getSpec();
         ClusterMeta meta = view.state().meta();
-        int level = JobLevels.neededBy(spec);
-        if (level > Math.max(FeatureLevels.FIRST, meta.getFeatureLevel())) {
+        int level = NeededLevel.of(spec).level();
+        if (level > meta.getFeatureLevel()) {
             return Problems.belowLevel(view, level);
         }
         if (spec.getTimeLimitMillis() != 0 && spec.getMinTimeLimitMillis() > spec.getTimeLimitMillis()) {

@@ -25,7 +25,6 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -148,12 +147,7 @@ record BulkChanges(Mutations mutations, ChangePropagation propagation, UpdateRev
             ChangeJobs.Builder command = ChangeJobs.newBuilder();
             changes.forEach(change -> command.addChanges(admitted(view, change)));
             return new Mutations.Mutation<>(
-                    method,
-                    request,
-                    scope.tenant(),
-                    Envelope.newBuilder().setChangeJobs(command),
-                    current -> Problems.belowLevel(current, FeatureLevels.BULK_CHANGES),
-                    reply);
+                    method, request, scope.tenant(), Envelope.newBuilder().setChangeJobs(command), reply);
         });
     }
 

@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
-import io.surestate.api.field.NeededLevel;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequeueJobRequest;
@@ -21,7 +20,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -130,38 +128,11 @@ final class ChangeAdmission {
     }
 
     /** Whether the command may name a job that is in a peer region. */
-    static boolean reachesOtherRegions(StateView view, Envelope.Builder command) {
-        boolean forwarded = switch (command.getCommandCase()) {
-            case UPDATE_JOB -> !command.getUpdateJob().hasSchedulerReason();
-            case AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> true;
-            default -> false;
-        };
-        return command.hasCancelJob()
-                || (forwarded && view.state().meta().getFeatureLevel() >= FeatureLevels.CHANGES_REACH_ALL_ELEMENTS);
-    }
-
-    /** Checked before the proposal, since an older server does not know the command. */
-    static Optional<Refused> belowLevel(StateView view, Envelope.Builder command) {
-        if (command.getAmendJob().hasChanges()) {
-            return Problems.belowLevel(
-                    view,
-                    Math.max(
-                            FeatureLevels.ELEMENT_CHANGES,
-                            NeededLevel.ofPatch(command.getAmendJob().getChanges())));
-        }
-        if (command.getResizeJob().getFewestDomains()) {
-            return Problems.belowLevel(view, FeatureLevels.SHRINK_BY_DOMAIN);
-        }
-        if (command.getRequeueJob().hasFromStep()) {
-            return Problems.belowLevel(view, FeatureLevels.ROLLBACKS);
-        }
-        if (command.getRequeueJob().hasFinished() || command.getRequeueJob().getSpecialExit()) {
-            return Problems.belowLevel(view, FeatureLevels.REQUEUE_FINISHED);
-        }
+    static boolean reachesOtherRegions(Envelope.Builder command) {
         return switch (command.getCommandCase()) {
-            case UPDATE_JOB -> Problems.belowLevel(view, FeatureLevels.BATCH_JOBS);
-            case AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> Problems.belowLevel(view, FeatureLevels.JOB_CHANGES);
-            default -> Optional.empty();
+            case UPDATE_JOB -> !command.getUpdateJob().hasSchedulerReason();
+            case CANCEL_JOB, AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> true;
+            default -> false;
         };
     }
 }

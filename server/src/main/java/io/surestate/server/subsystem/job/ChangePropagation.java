@@ -22,7 +22,6 @@ import io.surestate.server.federation.CopyChange;
 import io.surestate.server.federation.CopyResult;
 import io.surestate.server.federation.RemoteChanges;
 import io.surestate.server.federation.RemoteJobs;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -53,8 +52,7 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
                 (members, copies) -> request.hasTimeLimitMillis()
                         ? warning(
                                 members,
-                                job -> isRecorded(job)
-                                        && job.getSpec().getTimeLimitMillis() != request.getTimeLimitMillis(),
+                                job -> job.getSpec().getTimeLimitMillis() != request.getTimeLimitMillis(),
                                 "the time limit of %s is unchanged: only an admin can extend a job that has started")
                         : List.of());
     }
@@ -139,27 +137,19 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
     private Optional<UpdateJobRequest> forCopy(UpdateJobRequest request, Job job, RequestHeader header) {
         UpdateJobRequest.Builder copy =
                 request.toBuilder().clearChanges().setHeader(header).setJob(RemoteJobs.copyUid(job));
-        if (isRecorded(job)) {
-            JobSpec spec = job.getSpec();
-            if (spec.getHeld() != request.getHeld()) {
-                copy.clearHeld();
-            }
-            if (spec.getTimeLimitMillis() != request.getTimeLimitMillis()) {
-                copy.clearTimeLimitMillis();
-            }
-            if (spec.getPriority() != request.getPriority()) {
-                copy.clearPriority();
-            }
+        JobSpec spec = job.getSpec();
+        if (spec.getHeld() != request.getHeld()) {
+            copy.clearHeld();
+        }
+        if (spec.getTimeLimitMillis() != request.getTimeLimitMillis()) {
+            copy.clearTimeLimitMillis();
+        }
+        if (spec.getPriority() != request.getPriority()) {
+            copy.clearPriority();
         }
         return copy.hasHeld() || copy.hasTimeLimitMillis() || copy.hasPriority()
                 ? Optional.of(copy.build())
                 : Optional.empty();
-    }
-
-    /** Whether apply writes changes into the job. */
-    private boolean isRecorded(Job job) {
-        return !JobGates.isRemote(job)
-                || state.get().meta().getFeatureLevel() >= FeatureLevels.CHANGES_REACH_ALL_ELEMENTS;
     }
 
     private boolean isStarting(Job job) {

@@ -156,10 +156,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     envelope,
                     view -> target.refusal()
                             .or(command::refusal)
-                            .or(() -> ChangeAdmission.reachesOtherRegions(view, envelope)
+                            .or(() -> ChangeAdmission.reachesOtherRegions(envelope)
                                     ? Optional.empty()
-                                    : scope.find(view, id).flatMap(RemoteJobs::refusal))
-                            .or(() -> ChangeAdmission.belowLevel(view, envelope)),
+                                    : scope.find(view, id).flatMap(RemoteJobs::refusal)),
                     reply);
         });
     }

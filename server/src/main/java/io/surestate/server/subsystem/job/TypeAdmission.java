@@ -11,8 +11,8 @@ public final class TypeAdmission {
     private TypeAdmission() {}
 
     /**
-     * The result has a classification only if the request states a type. Its own {@code type} is one that every release
-     * knows: the ssctl of 0.2.0 could not list any jobs if one had another.
+     * The result has a classification only if the request states a type. For INFERENCE, its own {@code type} is
+     * BATCH.
      *
      * @param valid what {@link JobAdmission} made of the request
      */

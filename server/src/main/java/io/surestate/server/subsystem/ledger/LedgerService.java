@@ -35,7 +35,6 @@ import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.HoldPlan;
-import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReleaseAllocations;
 import io.surestate.log.v1.ReleaseHold;
 import io.surestate.log.v1.RenewHold;
@@ -48,12 +47,8 @@ import io.surestate.server.api.ReadPool;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
-import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
-import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.ledger.LeaseOwners;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -201,28 +196,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                 ? command.getHoldPlan().getPlan()
                 : command.getCommitPlan().getPlan();
         return new Mutations.Mutation<>(
-                method,
-                request,
-                tenant,
-                command,
-                view -> PlanAdmission.epochRefusal(view.state(), plan).or(() -> refusalBelowLevel(view, command)),
-                reply);
-    }
-
-    /** Below the level of leases, apply does not look at owners, and some server may know neither renewals nor labels. */
-    static Optional<Refused> refusalBelowLevel(StateView view, Envelope.Builder proposed) {
-        if (view.state().meta().getFeatureLevel() >= FeatureLevels.LEASES) {
-            return Optional.empty();
-        }
-        Envelope command = proposed.build();
-        if (command.hasRenewHold()
-                || PlanLabels.areIn(command.getCommitPlan().getPlan())
-                || PlanLabels.areIn(command.getHoldPlan().getPlan())) {
-            return Problems.belowLevel(view, FeatureLevels.LEASES);
-        }
-        return LeaseOwners.refusal(view.state(), command)
-                .map(Outcome::getRejected)
-                .map(denied -> Refused.of(denied.getCode(), denied.getMessage()));
+                method, request, tenant, command, view -> PlanAdmission.epochRefusal(view.state(), plan), reply);
     }
 
     /** Acts for the tenant that owns what the request names by id, if the caller may act on any and has named none. */

@@ -12,12 +12,9 @@ import java.util.List;
 final class PlanLabels {
     private PlanLabels() {}
 
-    static boolean areIn(Plan plan) {
-        return plan.getLabelsCount() > 0 || plan.getGangsList().stream().anyMatch(gang -> gang.getLabelsCount() > 0);
-    }
-
     static Plan admit(Plan request) {
-        if (!areIn(request)) {
+        if (request.getLabelsCount() == 0
+                && request.getGangsList().stream().allMatch(gang -> gang.getLabelsCount() == 0)) {
             return request;
         }
         Problems.range("plan.labels", request.getLabelsCount(), 0, LedgerLimits.LABELS_MAX);

@@ -34,7 +34,6 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.ServerContext;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Set;
 import java.util.TreeSet;
@@ -126,8 +125,7 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
                                     .addAllClaim(request.getClaimList())
                                     .addAllWithdraw(request.getWithdrawList())
                                     .setAllTenants(identity.getTenant().isEmpty())),
-                    view -> Problems.belowLevel(view, FeatureLevels.TURNS)
-                            .or(() -> leases.refusal(identity, request.getScheduler(), request.getHolder())),
+                    view -> leases.refusal(identity, request.getScheduler(), request.getHolder()),
                     done -> {
                         orphans.claimed(request.getScheduler(), identity.getTenant());
                         return ClaimTurnsResponse.newBuilder()

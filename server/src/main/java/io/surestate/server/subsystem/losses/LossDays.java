@@ -6,7 +6,6 @@ import io.surestate.log.v1.StoredShare;
 import io.surestate.scheduler.losses.LossSink;
 import io.surestate.scheduler.losses.Owner;
 import io.surestate.server.subsystem.sums.Contribution;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.StoredSums;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -21,7 +20,6 @@ final class LossDays implements LossSink {
     private static final int HALF_HOURS = (int) (Contribution.DAY_MILLIS / Contribution.HALF_HOUR_MILLIS);
 
     private final StoredSums stored;
-    private final boolean storesFragmentation;
     private final Map<Key, Row> rows = new HashMap<>();
 
     private record Key(String tenant, int day, LossCause cause) {}
@@ -70,9 +68,7 @@ final class LossDays implements LossSink {
         }
     }
 
-    /** Takes the cluster's feature level, since older servers cannot store a cause that they do not know. */
-    LossDays(StoredSums stored, int level) {
-        this.storesFragmentation = level >= FeatureLevels.FRAGMENTATION_SUMS;
+    LossDays(StoredSums stored) {
         this.stored = stored;
     }
 
@@ -131,7 +127,6 @@ final class LossDays implements LossSink {
     /** Returns the days that have changed, the cluster's first. Their lists have so many entries, and the cluster's ten times as many nodes. */
     List<LossDay> changed(int shares, boolean incomplete) {
         return rows.values().stream()
-                .filter(row -> storesFragmentation || row.before.getCause() != LossCause.LOSS_CAUSE_FRAGMENTATION)
                 .map(row -> row.message(shares, row.before.getTenant().isEmpty() ? 10 * shares : shares, incomplete))
                 .sorted(Comparator.comparing(LossDay::getTenant)
                         .thenComparing(LossDay::getDay)

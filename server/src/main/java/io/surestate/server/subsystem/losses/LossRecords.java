@@ -108,9 +108,7 @@ final class LossRecords {
     }
 
     boolean isIncomplete() {
-        return cut
-                || lacksEvents
-                || RecordWindows.mayBeIncomplete(view, window.start(), window.end(), timelines.nowMillis());
+        return cut || lacksEvents || RecordWindows.mayBeIncomplete(view, window.start(), window.end());
     }
 
     void divide(LossSink sink) {

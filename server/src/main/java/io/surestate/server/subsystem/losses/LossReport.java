@@ -85,7 +85,7 @@ public final class LossReport {
     }
 
     private boolean isPurged(long from, long to) {
-        return RecordWindows.mayBeIncomplete(view, from, to, timelines.nowMillis());
+        return RecordWindows.mayBeIncomplete(view, from, to);
     }
 
     /** A part of a half hour comes from the records while those exist. */

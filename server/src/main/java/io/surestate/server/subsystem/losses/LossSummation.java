@@ -102,9 +102,7 @@ public final class LossSummation {
         if (records.isCut() && divisible) {
             return Optional.empty();
         }
-        LossDays days = new LossDays(
-                timelines.view().history().sums(),
-                timelines.view().state().meta().getFeatureLevel());
+        LossDays days = new LossDays(timelines.view().history().sums());
         records.divide(days);
         HistoryMarks marks = timelines.view().state().meta().getHistoryMarks();
         if (marks.getLossesSummedMillis() != 0) {

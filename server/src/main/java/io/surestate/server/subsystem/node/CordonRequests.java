@@ -10,7 +10,6 @@ import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.CordonNodesRequest;
 import io.surestate.api.v1.CordonNodesResponse;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.UncordonNodeRequest;
@@ -27,10 +26,7 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
-import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Validates and commits the requests that cordon, drain or open nodes. Thread-safe. */
@@ -102,19 +98,8 @@ record CordonRequests(Mutations mutations) {
                     request,
                     tenant,
                     Envelope.newBuilder().setChangeCordons(change.toBuilder().addAllNodes(nodes)),
-                    CordonRequests::belowLevel,
                     CordonRequests::reply);
         });
-    }
-
-    /** The code is that of an older server, so that a client falls back in one way for both. */
-    private static Optional<Refused> belowLevel(StateView view) {
-        return Problems.belowLevel(view, FeatureLevels.BULK_CORDONS)
-                .map(refused -> view.state().initialised()
-                        ? Refused.of(
-                                ErrorCode.ERROR_CODE_UNSUPPORTED,
-                                refused.detail().getMessage())
-                        : refused);
     }
 
     private static CordonNodesResponse reply(CommandOutcome done) {

@@ -61,7 +61,6 @@ import io.surestate.server.subsystem.node.session.RefusedAgents;
 import io.surestate.server.subsystem.node.telemetry.BriefTelemetry;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
@@ -244,7 +243,6 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                         request,
                         Authorizer.tenant(request.getHeader().getTenant()),
                         Envelope.newBuilder().setLabelNode(NodeLabelAdmission.admit(request)),
-                        view -> Problems.belowLevel(view, FeatureLevels.NODE_HEALTH),
                         done -> LabelNodeResponse.newBuilder()
                                 .setNode(done.outcome().getNode())
                                 .setRevision(done.revision())

@@ -10,7 +10,6 @@ import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.scheduler.sizing.SizeAdvice;
 import io.surestate.scheduler.sizing.SizeModel;
 import io.surestate.server.subsystem.scheduling.Feasibility;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.function.Supplier;
@@ -26,22 +25,10 @@ final class JobSizing {
 
     /** The submitted job with its learned sizes, if it or its tenant asks for them. */
     Job admit(ClusterState state, Job job) {
-        if (state.meta().getFeatureLevel() < FeatureLevels.AUTO_SIZE) {
-            return withoutOptOut(job);
-        }
         List<AutoSize> ofTenant = state.policy().autoSize(job.getTenant());
         return ofTenant.isEmpty() && job.getSpec().getGroupsList().stream().noneMatch(TaskSizes::wantsAuto)
                 ? job
                 : new AutoSizer(model.get(), new ClusterSizeLimits(state, feasibility), job, ofTenant).sized();
-    }
-
-    /** A job that asks for a learned size keeps that, and is refused for it. */
-    private static Job withoutOptOut(Job job) {
-        Job.Builder plain = job.toBuilder();
-        plain.getSpecBuilder().getGroupsBuilderList().stream()
-                .filter(group -> group.getResources().getAutoList().contains(AutoSize.AUTO_SIZE_NONE))
-                .forEach(group -> group.getResourcesBuilder().clearAuto());
-        return plain.build();
     }
 
     List<SizeReport> report(ClusterState state, Job job, List<Task> tasks) {

@@ -1,12 +1,10 @@
 package io.surestate.server.subsystem.prediction;
 
-import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Classification;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.classify.StatedTypes;
 import io.surestate.scheduler.classify.TypeClassifier;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.function.Supplier;
@@ -22,12 +20,7 @@ final class TypeRecognition {
     /** @param job has a classification if it states a type */
     Job admit(ClusterState state, Job job) {
         Job.Builder admitted = job.toBuilder();
-        if (state.meta().getFeatureLevel() < FeatureLevels.JOB_TYPES) {
-            // A stated INFERENCE stays, so that the submission is refused for it.
-            if (JobTypes.effective(job.getSpec()) == job.getSpec().getType()) {
-                admitted.getSpecBuilder().clearClassification();
-            }
-        } else if (!job.getSpec().hasClassification()) {
+        if (!job.getSpec().hasClassification()) {
             admitted.getSpecBuilder().setClassification(classify(state, job));
         }
         return admitted.build();

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Names;
-import io.surestate.api.field.SettingLevel;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CreateReservationRequest;
@@ -27,7 +26,6 @@ import io.surestate.api.v1.ListTenantsRequest;
 import io.surestate.api.v1.ListTenantsResponse;
 import io.surestate.api.v1.PutTenantRequest;
 import io.surestate.api.v1.PutTenantResponse;
-import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
@@ -57,9 +55,7 @@ import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.TypeAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -243,20 +239,8 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             RequestHeader header,
             Envelope.Builder command,
             Function<CommandOutcome, R> reply) {
-        int level = command.hasPutTenant()
-                ? TenantHandler.levelFor(command.getPutTenant().getTenant())
-                : levelFor(command.getSetQueueSettings().getSettings());
-        return mutations.submit(new Mutations.Mutation<>(
-                method,
-                request,
-                Authorizer.tenant(header.getTenant()),
-                command,
-                view -> Problems.belowLevel(view, level),
-                reply));
-    }
-
-    private static int levelFor(QueueSettings changed) {
-        return SettingLevel.highestIn(changed).map(SettingLevel::level).orElse(FeatureLevels.TENANTS);
+        return mutations.submit(
+                new Mutations.Mutation<>(method, request, Authorizer.tenant(header.getTenant()), command, reply));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.region;
 
 import io.surestate.api.JobGates;
+import io.surestate.api.field.NeededLevel;
 import io.surestate.api.v1.EstimateJobRequest;
 import io.surestate.api.v1.EstimateJobResponse;
 import io.surestate.api.v1.Job;
@@ -12,8 +13,6 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RouteJob;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.server.error.Refused;
-import io.surestate.server.subsystem.job.JobLevels;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.region.RouteJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -194,10 +193,10 @@ final class Router {
                 });
     }
 
-    /** A region that states no feature level accepts jobs without the fields that it does not know. */
-    static EstimateJobResponse checkLevel(JobSpec job, EstimateJobResponse answer) {
-        int needed = JobLevels.neededBy(job);
-        return answer.getRefusal().isEmpty() && needed > Math.max(FeatureLevels.REGIONS, answer.getFeatureLevel())
+    /** A region drops the fields of a job that it does not know. */
+    private static EstimateJobResponse checkLevel(JobSpec job, EstimateJobResponse answer) {
+        int needed = NeededLevel.of(job).level();
+        return answer.getRefusal().isEmpty() && needed > answer.getFeatureLevel()
                 ? refusal("is below feature level " + needed + ", which the job needs")
                 : answer;
     }

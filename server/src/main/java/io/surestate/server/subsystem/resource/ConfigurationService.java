@@ -38,7 +38,6 @@ import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -261,8 +260,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesResponse> caller) {
         Replies.read(caller, () -> {
             VisibleResources visible = request.getKindsCount() == 0
-                    ? VisibleResources.all()
-                            .exportedAt(request.getAllKinds() ? FeatureLevels.NEWEST : FeatureLevels.RESOURCE_KINDS)
+                    ? VisibleResources.all().exported()
                     : VisibleResources.of("kinds", request.getKindsList());
             return reads.view(request.getRead())
                     .thenApply(view -> ListResourcesResponse.newBuilder()

@@ -35,8 +35,6 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
-import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.SecretKind;
 import io.surestate.statemachine.state.ClusterState;
@@ -85,7 +83,6 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                                 .setFingerprint(keys.fingerprint(values))
                                 .setPutResources(PutResources.newBuilder()
                                         .addResources(ResourceKinds.SECRET.wrap(keys.encrypt(secret, values)))),
-                        SecretsService::belowLevel,
                         done -> SetSecretResponse.newBuilder()
                                 .setCreated(done.outcome().getResources().getActions(0)
                                         == ResourceAction.RESOURCE_ACTION_CREATED)
@@ -121,10 +118,6 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
         return values.build();
     }
 
-    private static Optional<Refused> belowLevel(StateView view) {
-        return Problems.belowLevel(view, FeatureLevels.SECRETS);
-    }
-
     @Override
     public void deleteSecret(DeleteSecretRequest request, StreamObserver<DeleteSecretResponse> caller) {
         Replies.mutation(request, caller, () -> {
@@ -145,18 +138,17 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                     tenant,
                     Envelope.newBuilder()
                             .setDeleteResources(DeleteResources.newBuilder().addResources(secret)),
-                    view -> belowLevel(view)
-                            .or(() -> ResourceKinds.SECRET.in(view.state()).containsKey(id)
-                                    ? Optional.empty()
-                                    : Optional.of(Refused.of(
-                                            ErrorCode.ERROR_CODE_NOT_FOUND,
-                                            owner().isEmpty()
-                                                    ? SecretUse.notFound(tenant, name)
-                                                    : Names.message(
-                                                            "secret",
-                                                            name,
-                                                            "one of your own in tenant " + tenant
-                                                                    + "; see ssctl secret list")))),
+                    view -> (ResourceKinds.SECRET.in(view.state()).containsKey(id)
+                            ? Optional.empty()
+                            : Optional.of(Refused.of(
+                                    ErrorCode.ERROR_CODE_NOT_FOUND,
+                                    owner().isEmpty()
+                                            ? SecretUse.notFound(tenant, name)
+                                            : Names.message(
+                                                    "secret",
+                                                    name,
+                                                    "one of your own in tenant " + tenant
+                                                            + "; see ssctl secret list")))),
                     done -> DeleteSecretResponse.newBuilder()
                             .setRevision(done.revision())
                             .build()));
@@ -238,7 +230,6 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                 request,
                 Authorizer.tenant(request.getHeader().getTenant()),
                 Envelope.newBuilder().setPutResources(put),
-                SecretsService::belowLevel,
                 done -> response.setReencrypted(done.outcome().getResources().getActionsCount())
                         .build());
     }

@@ -53,9 +53,8 @@ final class ExitedRanks {
     static List<Observed> ofLauncher(List<Observed> found, String node) {
         int size =
                 found.stream().mapToInt(one -> one.state().getWorldSize()).max().orElse(0);
-        // An older agent does not say to which world its ranks belong.
         Set<Integer> present = found.stream()
-                .filter(one -> one.state().getWorldSize() == size || one.state().getWorldSize() == 0)
+                .filter(one -> one.state().getWorldSize() == size)
                 .map(one -> one.rank().getRank())
                 .collect(Collectors.toSet());
         return IntStream.range(0, size > WORLD_SIZE_MAX ? 0 : size)

@@ -1,10 +1,8 @@
 package io.surestate.server.subsystem.sums;
 
-import io.surestate.api.v1.ClusterMeta;
-import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.HistoryMarks;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.search.JobSearch;
 import java.util.List;
@@ -23,21 +21,12 @@ public final class RecordWindows {
         return new JobSearch(view, filter, List.of(), JobSearch.Scope.ALL, Order.NEWEST_FIRST, before);
     }
 
-    /** Without marks, deleted history is outside the window only if it went for its age, and older history than the window is left. */
-    public static boolean mayBeIncomplete(StateView view, long startMillis, long endMillis, long nowMillis) {
-        ClusterMeta meta = view.state().meta();
-        if (meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS) {
-            long purged = meta.getHistoryMarks().getPurgedMillis();
-            return purged != 0
-                    && startMillis <= purged
-                    && endMillis >= meta.getHistoryMarks().getPurgedFromMillis();
-        }
-        HistoryLimits limits = meta.getHistoryLimits();
-        return meta.getHistoryDeletions() > 0
-                && (limits.getBytes() > 0
-                        || startMillis < nowMillis - limits.getAgeMillis()
-                        || view.history().records().jobsAfter("", 1).records().stream()
-                                .noneMatch(oldest -> oldest.endedMillis() != 0 && oldest.endedMillis() < startMillis));
+    /** Returns whether records of a window may have been deleted. */
+    public static boolean mayBeIncomplete(StateView view, long startMillis, long endMillis) {
+        HistoryMarks marks = view.state().meta().getHistoryMarks();
+        return marks.getPurgedMillis() != 0
+                && startMillis <= marks.getPurgedMillis()
+                && endMillis >= marks.getPurgedFromMillis();
     }
 
     /** Returns the time with which new sums begin. */

@@ -10,7 +10,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -56,11 +55,6 @@ public record SumsQuery(ListUsageSumsRequest request, ZoneId zone, String ownTen
 
     /** Reads the answer. It may throw {@link StoredSums.OutdatedViewException}. */
     public ListUsageSumsResponse.Builder answer(StateView view, long nowMillis, TelemetryCache telemetry) {
-        if (request.getLeases()) {
-            Problems.belowLevel(view, FeatureLevels.LEASES).ifPresent(refused -> {
-                throw refused;
-            });
-        }
         UsageGroups groups =
                 new UsageGroups(request, new TenantTree(view.state().policy().tenants()), this::isVisible);
         int size = request.getPage().getSize() == 0

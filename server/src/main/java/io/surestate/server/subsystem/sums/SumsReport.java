@@ -9,7 +9,6 @@ import io.surestate.log.v1.UsageAccount;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.row.IndexRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,8 +48,7 @@ final class SumsReport {
 
     /** Returns a page of the groups in some periods, which are in order and end no later than now. */
     ListUsageSumsResponse.Builder page(List<ReportPeriod> periods, int size) {
-        boolean hasSums = view.state().meta().getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
-        periods.forEach(hasSums ? this::divide : fromRecords::add);
+        periods.forEach(this::divide);
         // The newest sums are read first, since mostly those are replaced meanwhile.
         for (int i = fromSums.size() - 1; i >= 0; i--) {
             addSums(fromSums.get(i), day -> true);

@@ -8,7 +8,6 @@ import io.surestate.log.v1.UsageAccount;
 import io.surestate.log.v1.UsageDay;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.cluster.WallOffset;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.row.IndexRows;
 import java.util.ArrayList;
@@ -73,10 +72,6 @@ public final class UsageSummation {
     private boolean addAllocations() {
         StoredSums sums = view.history().sums();
         List<String> ofTasks = sums.releasedAfter(marks.getSummed(), ALLOCATIONS_MAX);
-        if (view.state().meta().getFeatureLevel() < FeatureLevels.LEASES) {
-            addReleased(ofTasks, Set.of(UsageAccount.USAGE_ACCOUNT_JOBS), command::setSummed);
-            return !ofTasks.isEmpty();
-        }
         List<String> named = sums.namedReleasedAfter(marks.getNamedSummed(), ALLOCATIONS_MAX);
         Set<UsageAccount> both = Set.of(UsageAccount.USAGE_ACCOUNT_JOBS, UsageAccount.USAGE_ACCOUNT_LEASES);
         addReleased(ofTasks, both, command::setSummed);

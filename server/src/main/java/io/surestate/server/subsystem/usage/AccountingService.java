@@ -33,10 +33,8 @@ import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.server.subsystem.losses.LossReport;
-import io.surestate.server.subsystem.sums.RecordWindows;
 import io.surestate.server.subsystem.sums.SumsQuery;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.ClusterState;
@@ -157,13 +155,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     }
 
     private ListUsageSumsResponse sums(SumsQuery query, StateView view) {
-        long now = now(view);
-        ListUsageSumsResponse.Builder reply = query.answer(view, now, live.telemetry());
-        if (view.state().meta().getFeatureLevel() < FeatureLevels.USAGE_SUMS
-                && RecordWindows.mayBeIncomplete(view, query.request().getStartMillis(), now, now)) {
-            reply.setCompleteFromMillis(now);
-        }
-        return reply.build();
+        return query.answer(view, now(view), live.telemetry()).build();
     }
 
     /** Reads again from a newer view if sums were replaced meanwhile. */

@@ -8,7 +8,6 @@ import io.surestate.api.v1.HistoryReach;
 import io.surestate.api.v1.Job;
 import io.surestate.server.subsystem.history.ExpiredDetails;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.history.UidCursor;
 import io.surestate.statemachine.row.IndexRows;
@@ -28,11 +27,10 @@ final class ReachReport {
     static HistoryReach of(StateView view, long nowMillis) {
         ClusterMeta meta = view.state().meta();
         HistoryMarks marks = meta.getHistoryMarks();
-        boolean hasMarks = meta.getFeatureLevel() >= FeatureLevels.USAGE_SUMS;
-        long purged = hasMarks || meta.getHistoryDeletions() == 0 ? marks.getPurgedMillis() : nowMillis;
+        long purged = marks.getPurgedMillis();
         long age = meta.getHistoryLimits().getAgeMillis();
         HistoryReach.Builder reach = HistoryReach.newBuilder()
-                .setSumsFromMillis(hasMarks ? marks.getSumsFromMillis() : purged)
+                .setSumsFromMillis(marks.getSumsFromMillis())
                 .setRecordsFromMillis(purged)
                 .setDetailsFromMillis(Math.max(purged, marks.getTrimmedMillis()))
                 .setJobsPerDay(jobsOfLastDay(view, nowMillis))
@@ -43,7 +41,11 @@ final class ReachReport {
             long since = reach.getDetailsFromMillis() == 0
                     ? 0
                     : Math.max(marks.getPurgedMillis(), view.history().records().firstMillis(nowMillis));
-            forecast(reach, view, Math.min(DAY_MILLIS, nowMillis - since), ExpiredDetails.areDeletedFirst(meta));
+            forecast(
+                    reach,
+                    view,
+                    Math.min(DAY_MILLIS, nowMillis - since),
+                    meta.getHistoryLimits().getDetailsFirst());
         }
         return reach.build();
     }

@@ -52,7 +52,7 @@ public final class UsageReport {
     /** Looks at so many jobs of the window below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
     public ListUsageResponse page(String tenant, String before, int size) {
         ListUsageResponse.Builder reply = ListUsageResponse.newBuilder()
-                .setIncomplete(RecordWindows.mayBeIncomplete(view, startMillis, endMillis, nowMillis));
+                .setIncomplete(RecordWindows.mayBeIncomplete(view, startMillis, endMillis));
         JobSearch search =
                 RecordWindows.jobsOf(view, tenant, startMillis, 0, before.isEmpty() ? Ids.after(newestId()) : before);
         int jobs = 0;

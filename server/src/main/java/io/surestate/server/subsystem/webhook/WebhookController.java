@@ -1,16 +1,9 @@
 package io.surestate.server.subsystem.webhook;
 
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.server.controller.Controller;
-import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.share.SharedCounter;
 import io.surestate.server.share.SharedLimit;
-import io.surestate.statemachine.AppliedEntry;
-import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.job.WebhookDeliveries;
-import io.surestate.statemachine.state.Change;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,11 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the webhooks and sends the mails of the deliveries in the {@link Outbox}, at least once each. Below the feature level that stores
- * them, every server notes the recent events of jobs instead, and a new leader repeats those. Thread-safe.
+ * Calls the webhooks and sends the mails of the deliveries in the {@link Outbox}, at least once each.  Thread-safe.
  */
-final class WebhookController implements Controller, ApplyListeners {
-    static final long RECENT_MILLIS = 60_000;
+final class WebhookController implements Controller {
     static final int ATTEMPTS_MAX = 8;
     /** A leader gives up a call that it has had for this long, whatever its receiver has asked for. */
     static final long AGE_MILLIS_MAX = 3_600_000;
@@ -68,10 +59,6 @@ final class WebhookController implements Controller, ApplyListeners {
             this.origin = Destinations.origin(url);
         }
 
-        boolean isStored() {
-            return delivery.getRevision() != 0;
-        }
-
         /** Equal for calls that must be made in order. */
         String sequence() {
             return delivery.getJobUid() + " " + delivery.getUrl();
@@ -93,8 +80,6 @@ final class WebhookController implements Controller, ApplyListeners {
     private final RandomGenerator random;
     private boolean leading;
     private long scannedMillis;
-    /** As of the last change that was applied. */
-    private volatile int featureLevel;
 
     /** @param results gets "delivered", "failed" or "dropped" once for each call */
     WebhookController(
@@ -114,36 +99,6 @@ final class WebhookController implements Controller, ApplyListeners {
         this.results = results;
     }
 
-    @Override
-    public void applied(List<AppliedEntry> entries) {
-        for (AppliedEntry entry : entries) {
-            for (Change change : entry.changes()) {
-                if (change instanceof Change.MetaPut put) {
-                    featureLevel = put.meta().getFeatureLevel();
-                } else if (change instanceof Change.JobPut put && needsNote(put.job())) {
-                    note(put.job());
-                } else if (change instanceof Change.JobFinished end && needsNote(end.job())) {
-                    note(end.job());
-                }
-            }
-        }
-    }
-
-    private boolean needsNote(Job job) {
-        return featureLevel < FeatureLevels.STORED_DELIVERIES && job.getSpec().getNotifyCount() > 0;
-    }
-
-    synchronized void note(Job job) {
-        if (noted.size() >= NOTED_MAX) {
-            expire();
-        }
-        for (WebhookDelivery delivery : WebhookDeliveries.of(job).values()) {
-            if (isRecent(delivery) && !noted.containsKey(delivery.getName())) {
-                add(delivery);
-            }
-        }
-    }
-
     /** Makes a call that is not stored, and so ends with this leader's term. */
     synchronized void sendOnce(WebhookDelivery delivery) {
         add(delivery);
@@ -161,25 +116,15 @@ final class WebhookController implements Controller, ApplyListeners {
         return url.isPresent();
     }
 
-    private boolean isRecent(WebhookDelivery delivery) {
-        return wallMillis.getAsLong() - delivery.getTimeMillis() < RECENT_MILLIS;
-    }
-
     private void expire() {
         List<WebhookDelivery> over = noted.values().stream()
-                .filter(call -> (call.done || !leading) && (call.isStored() || !isRecent(call.delivery)))
+                .filter(call -> call.done || !leading)
                 .map(call -> call.delivery)
                 .toList();
         for (WebhookDelivery delivery : over) {
             noted.remove(delivery.getName());
             notedByOwner.release(delivery.getOwner(), 1);
         }
-    }
-
-    @Override
-    public void restored(StateView view) {
-        // What was noted has happened all the same.
-        featureLevel = view.state().meta().getFeatureLevel();
     }
 
     @Override

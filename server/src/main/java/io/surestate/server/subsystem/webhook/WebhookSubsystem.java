@@ -9,7 +9,6 @@ import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.controller.Proposals;
 import io.surestate.server.metrics.Metric;
-import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -25,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The webhooks and mails of jobs. It refuses jobs that name a destination which is not allowed, and drops the calls of earlier jobs. */
@@ -42,7 +40,7 @@ public final class WebhookSubsystem implements Subsystem {
             .connectTimeout(TIME_LIMIT)
             .build());
 
-    public WebhookSubsystem(ServerContext server, Destinations destinations, Consumer<ApplyListeners> listen) {
+    public WebhookSubsystem(ServerContext server, Destinations destinations) {
         this.destinations = destinations;
         ControllerContext context = server.controllers();
         Executor starter = server.threads().timers("surestate-webhooks", 1);
@@ -60,7 +58,6 @@ public final class WebhookSubsystem implements Subsystem {
                         : CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
                 result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
                 new SplittableRandom());
-        listen.accept(controller);
     }
 
     /** Makes a call that is not stored. Only the leader may ask for one. */

@@ -40,9 +40,8 @@ public final class GrpcEndpoint {
                 .permitKeepAliveWithoutCalls(true)
                 .intercept(LeaderCalls.recogniseForwarded());
         tls.ifPresent(builder::sslContext);
-        services.forEach(service -> builder.addService(ServerInterceptors.intercept(
-                MalformedRequests.refusedBy(() -> ServerInterceptors.intercept(service, new LegacyClients())),
-                messages)));
+        services.forEach(service ->
+                builder.addService(ServerInterceptors.intercept(MalformedRequests.refusedBy(service), messages)));
         return builder.build();
     }
 }

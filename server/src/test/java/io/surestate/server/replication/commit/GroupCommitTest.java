@@ -160,6 +160,7 @@ class GroupCommitTest {
 
     @Test
     void entriesCarryTheLevelOfTheClusterOrWhatACommandRaisesItTo() {
+        cluster.setFeatureLevel(1);
         commit.submit(submit());
         cluster.setFeatureLevel(2);
         commit.submit(submit());

@@ -21,7 +21,7 @@ class LevelSupportTest {
     void allServersMustSupportTheLevel() {
         assertThat(LevelSupport.refusal(2, List.of(server("s1", 2), server("s2", 3))))
                 .isEmpty();
-        assertThat(LevelSupport.refusal(2, List.of(server("s1", 2), server("s2", 0))))
+        assertThat(LevelSupport.refusal(2, List.of(server("s1", 2), server("s2", 1))))
                 .hasValueSatisfying(refused -> assertThat(refused.getMessage())
                         .contains("s2 1.2.3 supports 1")
                         .doesNotContain("s1"));

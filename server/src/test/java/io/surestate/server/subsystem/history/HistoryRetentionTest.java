@@ -13,6 +13,7 @@ import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.HistoryReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class HistoryRetentionTest {
     private static final long HOUR = 3_600_000;
     private static final int JOB_BYTES = 100_000;
 
-    private final LoneServer server = LoneServer.leading();
+    private final LoneServer server = LoneServer.leading(FeatureLevels.FIRST);
 
     private void run(Envelope.Builder command) {
         var answer = server.core().commit().submit(command.build());
@@ -45,12 +46,8 @@ class HistoryRetentionTest {
     }
 
     private void raiseLevel() {
-        raiseLevel(2);
-    }
-
-    private void raiseLevel(int level) {
         run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)));
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.OLDEST_SERVED)));
         server.settle();
     }
 
@@ -143,7 +140,7 @@ class HistoryRetentionTest {
 
     @Test
     void anOutageCountsTowardsTheAgeADayAfterIt() {
-        raiseLevel(3);
+        raiseLevel();
         finish("old");
         limit(100 * HOUR, 0);
         server.jumpWall(200 * HOUR);
@@ -155,12 +152,13 @@ class HistoryRetentionTest {
         assertThat(finished()).containsExactly("new", "old");
 
         server.stall(24 * HOUR);
+        server.advance(60_000);
         assertThat(finished()).containsExactly("new");
     }
 
     @Test
     void aClockThatIsWrongForAWhileNeitherDeletesHistoryNorBlocksDeletion() {
-        raiseLevel(3);
+        raiseLevel();
         finish("before");
         server.jumpWall(100_000 * HOUR);
         finish("misdated");
@@ -170,6 +168,7 @@ class HistoryRetentionTest {
         assertThat(finished()).hasSize(3);
 
         server.stall(2 * HOUR);
+        server.advance(60_000);
         assertThat(finished()).containsExactly("misdated");
     }
 }

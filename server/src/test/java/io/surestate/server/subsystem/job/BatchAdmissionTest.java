@@ -7,14 +7,9 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.JobType;
-import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,27 +44,6 @@ class BatchAdmissionTest {
     }
 
     @Test
-    void aTrustedJobNeedsItsFeatureLevel() {
-        Job trusted = job(spec -> spec.setTrusted(true));
-
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION - 1).view(), trusted))
-                .isPresent();
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION).view(), trusted))
-                .isEmpty();
-    }
-
-    @Test
-    void aStatedInferenceNeedsItsFeatureLevel() {
-        Job valid = job(spec -> spec.setType(JobType.JOB_TYPE_INFERENCE));
-        Job inference = TypeAdmission.admit(valid.getSpec(), valid);
-
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.JOB_TYPES - 1).view(), inference))
-                .isPresent();
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.JOB_TYPES).view(), inference))
-                .isEmpty();
-    }
-
-    @Test
     void namesTheFieldOfABadValue() {
         assertThatThrownBy(() -> job(spec -> spec.setTimeLimitMillis(-1))).hasMessageContaining("timeLimit");
         assertThatThrownBy(() -> job(spec -> spec.setDeadlineMillis(Long.MAX_VALUE)))
@@ -84,7 +58,7 @@ class BatchAdmissionTest {
     }
 
     @Test
-    void refusesAPastDeadlineAnotherTenantsJobAndAnOldFeatureLevel() {
+    void refusesAPastDeadlineAndAnotherTenantsJob() {
         BatchCluster cluster = new BatchCluster();
         String foreign = cluster.submit("other", "b", spec -> {}).getUid();
         assertThat(BatchAdmission.refusal(cluster.view(), job(spec -> spec.setDeadlineMillis(1)))
@@ -95,11 +69,6 @@ class BatchAdmissionTest {
                                 job(spec -> spec.getDependenciesBuilder().addAfter(foreign)))
                         .orElseThrow())
                 .hasMessageContaining("a job of tenant default");
-        assertThat(BatchAdmission.refusal(
-                                LoneServer.leading().core().applyLoop().views().newest(),
-                                job(spec -> spec.setHeld(true)))
-                        .orElseThrow())
-                .hasMessageContaining("feature level");
     }
 
     @ParameterizedTest
@@ -121,25 +90,9 @@ class BatchAdmissionTest {
     }
 
     @Test
-    void stopGraceAndAllDevicesNeedLevelEight() {
-        LoneServer seven = LoneServer.leading();
-        var unused = seven.core()
-                .commit()
-                .submit(Envelope.newBuilder()
-                        .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.TENANTS))
-                        .build());
-        seven.settle();
-        StateView view = seven.core().applyLoop().views().newest();
-
-        assertThat(BatchAdmission.refusal(
-                        view, job(spec -> spec.getGroupsBuilder(0).setExclusive(true))))
-                .isEmpty();
-        for (Job job : List.of(
-                job(spec -> spec.setStopGraceMillis(60_000)),
-                job(spec -> spec.getGroupsBuilder(0).setExclusive(true).setAllDevices(true)))) {
-            assertThat(BatchAdmission.refusal(view, job).orElseThrow()).hasMessageContaining("feature level");
-            assertThat(BatchAdmission.refusal(new BatchCluster().view(), job)).isEmpty();
-        }
+    void stopGraceIsAtMostAnHour() {
+        assertThat(job(spec -> spec.setStopGraceMillis(3_600_000)).getSpec().getStopGraceMillis())
+                .isEqualTo(3_600_000);
         assertThatThrownBy(() -> job(spec -> spec.setStopGraceMillis(3_600_001)))
                 .hasMessageContaining("stopGrace");
     }

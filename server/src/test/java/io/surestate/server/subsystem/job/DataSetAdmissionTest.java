@@ -47,9 +47,4 @@ class DataSetAdmissionTest {
                 .isEqualTo(DataSets.idsOf(admitted(job("x", "/m/n", "1"))))
                 .isNotEqualTo(DataSets.idsOf(admitted(job("w", "/m/n", "2"))));
     }
-
-    @Test
-    void dataSetsNeedTheirFeatureLevel() {
-        assertThat(JobLevels.neededBy(job("w", "/m", "1").getSpec())).isEqualTo(13);
-    }
 }

@@ -27,7 +27,6 @@ import io.surestate.api.v1.Topology;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -116,11 +115,10 @@ class JobAdmissionTest {
     }
 
     @Test
-    void aNamedChannelNeedsGpusOfOneNvlinkDomainAndItsLevel() {
+    void aNamedChannelNeedsGpusOfOneNvlinkDomain() {
         Job admitted = JobAdmission.admit(member(spec -> {}), "default", "anonymous");
         assertThat(admitted.getSpec().getTopology().getWithin()).isEqualTo("nvlink");
         assertThat(JobAdmission.admit(admitted, "default", "anonymous")).isEqualTo(admitted);
-        assertThat(JobLevels.neededBy(admitted.getSpec())).isEqualTo(FeatureLevels.NAMED_CHANNELS);
         expectInvalid(spec(spec -> spec.setImexChannel("kv")), "imexChannel");
         expectInvalid(member(spec -> spec.addRegions("any")), "imexChannel");
         expectInvalid(member(spec -> spec.getTopologyBuilder().setWithin("row")), "topology.within");

@@ -19,17 +19,13 @@ import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Telemetry;
-import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.AgentLink;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,18 +107,8 @@ class RegistryImagesTest {
         }
     }
 
-    @BeforeEach
-    void raiseLevel() {
-        var unused = server.core()
-                .commit()
-                .submit(Envelope.newBuilder()
-                        .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.REGISTRY_IMAGES))
-                        .build());
-        server.settle();
-    }
-
     private Agent agent(String node, String rack) {
-        return new Agent(node, rack, "0.3.0");
+        return new Agent(node, rack, "0.8.0");
     }
 
     /** Each task fills a node. */
@@ -207,14 +193,6 @@ class RegistryImagesTest {
     }
 
     @Test
-    void anOlderAgentDoesNotStartATaskWithoutItsDataSet() {
-        Agent old = new Agent("n1", "r1", "0.7.0");
-        submit(1, RegistryImagesTest::withDataSet);
-        assertThat(String.join(" ", old.tasks.get(0).getGroup().getCommandList()))
-                .contains("exit 1", "dataSets: unknown to this node's agent (expected: version 0.8.0");
-    }
-
-    @Test
     void aWaitingTaskShowsItsPull() {
         Agent node = agent("n1", "r1");
         submit(1, spec -> {});
@@ -232,19 +210,5 @@ class RegistryImagesTest {
         assertThat(StageWaits.concerns(reply)).isTrue();
         new PullProgress(hub.telemetry()::pulls).addTo(reply);
         assertThat(reply.getTasks(0).getReason()).isEqualTo("pulling " + COMPLETE + ": 3 of 9 MiB");
-    }
-
-    @Test
-    void aReleasedAgentGetsACommandThatFailsInsteadOfFieldsThatItWouldIgnore() {
-        Agent old = new Agent("n1", "r1", "0.1.0");
-        submit(
-                1,
-                spec -> spec.getGroupsBuilder(0)
-                        .setImage("/images/x")
-                        .addInitContainersBuilder()
-                        .setName("i")
-                        .addCommand("true"));
-        assertThat(String.join(" ", old.tasks.get(0).getGroup().getCommandList()))
-                .contains("exit 1", "initContainers: unknown to this node's agent");
     }
 }

@@ -1,13 +1,10 @@
 package io.surestate.server.subsystem.job;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SecretRef;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.statemachine.StateView;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,17 +35,5 @@ class SecretAdmissionTest {
                         .setEnv(env)
                         .setPath(path));
         assertThatThrownBy(() -> JobAdmission.admit(job.build(), "t", "p")).hasMessageContaining(problem);
-    }
-
-    @Test
-    void secretsNeedLevelEight() {
-        Job.Builder job = LoneServer.job("a", 1, 1_000).toBuilder();
-        job.getSpecBuilder()
-                .getGroupsBuilder(0)
-                .addSecretsBuilder()
-                .setName("s")
-                .setEnv("A");
-        StateView old = LoneServer.leading().core().applyLoop().views().newest();
-        assertThat(BatchAdmission.refusal(old, job.build()).orElseThrow()).hasMessageContaining("feature level");
     }
 }

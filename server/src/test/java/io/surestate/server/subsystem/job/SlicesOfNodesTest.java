@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.server.fixture.BatchCluster;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SlicesOfNodesTest {
-    private static Job submit(int level, Consumer<TaskGroup.Builder> more) {
-        BatchCluster cluster = new BatchCluster(level);
+    private static Job submit(Consumer<TaskGroup.Builder> more) {
+        BatchCluster cluster = new BatchCluster();
         for (String name : List.of("n1", "n2")) {
             cluster.node(
                     name, 8, spec -> spec.addDomainsBuilder().setLevel("nvlink").setName("a"));
@@ -27,20 +26,8 @@ class SlicesOfNodesTest {
 
     @Test
     void onlyAGroupOfFixedSizeMayHaveThem() {
-        assertThat(submit(FeatureLevels.SLICES_OF_NODES, group -> {}).getUid()).isNotEmpty();
-        assertThatThrownBy(() -> submit(FeatureLevels.SLICES_OF_NODES, group -> group.setMinCount(1)))
-                .hasMessageContaining("minCount or spares");
-        assertThatThrownBy(() -> submit(FeatureLevels.SLICES_OF_NODES, group -> group.setSpares(1)))
-                .hasMessageContaining("minCount or spares");
-    }
-
-    /** An older leader would put the tasks on one node. */
-    @Test
-    void theyNeedTheirFeatureLevel() {
-        Job job = submit(FeatureLevels.SLICES_OF_NODES, group -> {});
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.SLICES_OF_NODES - 1).view(), job))
-                .isPresent();
-        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.SLICES_OF_NODES).view(), job))
-                .isEmpty();
+        assertThat(submit(group -> {}).getUid()).isNotEmpty();
+        assertThatThrownBy(() -> submit(group -> group.setMinCount(1))).hasMessageContaining("minCount or spares");
+        assertThatThrownBy(() -> submit(group -> group.setSpares(1))).hasMessageContaining("minCount or spares");
     }
 }

@@ -13,9 +13,7 @@ import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
-import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.scheduling.Feasibility;
-import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class SpecialHardwareTest {
     private static final long MI = 1L << 20;
 
-    private static BatchCluster cluster(int level) {
-        return new BatchCluster(level).node("plain", 8).node("special", 8, spec -> {
+    private static BatchCluster cluster() {
+        return new BatchCluster().node("plain", 8).node("special", 8, spec -> {
             spec.addNumaBuilder().setId(1).setMemoryBytes(400 * MI);
             ExpansionMemory.offer(spec);
             spec.addDevicesBuilder().setKind(DeviceKind.DEVICE_KIND_DPU).addCapabilities("overlay");
@@ -56,7 +54,7 @@ class SpecialHardwareTest {
 
     @Test
     void expansionMemoryIsLimitedAndPartOfTheNodesMemory() {
-        BatchCluster cluster = cluster(8);
+        BatchCluster cluster = cluster();
         cluster.submit("first", memory(100, 300));
         cluster.submit("more-expansion", memory(1, 101));
         cluster.submit("more-memory", memory(625, 0));
@@ -72,7 +70,7 @@ class SpecialHardwareTest {
 
     @Test
     void onlyACapableDeviceIsAllocated() {
-        BatchCluster cluster = cluster(8);
+        BatchCluster cluster = cluster();
         cluster.submit("first", dpu("crypto"));
         cluster.submit("second", dpu("crypto"));
         Job never = cluster.submit("never", dpu("all-reduce"));
@@ -90,7 +88,7 @@ class SpecialHardwareTest {
 
     @Test
     void theLedgerRefusesADeviceWithoutTheCapability() {
-        BatchCluster cluster = cluster(8);
+        BatchCluster cluster = cluster();
         Job job = cluster.submit("never", dpu("all-reduce"));
         Placement.Builder placement = Placement.newBuilder()
                 .setGroup("g")
@@ -110,16 +108,5 @@ class SpecialHardwareTest {
         assertThat(cluster.run(Envelope.newBuilder().setCommitPlan(commit)).toString())
                 .contains("1 of DPU capable of all-reduce");
         assertThat(cluster.running()).isEmpty();
-    }
-
-    @Test
-    void bothNeedLevel8() {
-        BatchCluster cluster = cluster(7);
-        for (Consumer<JobSpec.Builder> request : List.of(memory(1, 1), dpu("crypto"))) {
-            Job.Builder job = LoneServer.job("j", 1, 1_000).toBuilder();
-            request.accept(job.getSpecBuilder());
-            assertThat(BatchAdmission.refusal(cluster.view(), job.build()).orElseThrow())
-                    .hasMessageContaining("level");
-        }
     }
 }

@@ -33,7 +33,6 @@ import io.surestate.log.v1.UncordonNode;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -267,7 +266,7 @@ class LossReportTest {
         LoneServer restored = cluster.server.restored(backup.resolve("b"));
         restored.log().lead(1);
         restored.settle();
-        cluster = new BatchCluster(FeatureLevels.NEWEST, restored);
+        cluster = new BatchCluster(restored);
         assertThat(new LossReport(cluster.view(), end, start, end, uid -> 0).statement("", 10))
                 .isEqualTo(before);
     }

@@ -28,7 +28,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares statements from the sums with those from the records, which {@link LossReportTest} checks against known figures. */
@@ -176,10 +175,9 @@ class LossSumsTest {
         assertTotals(cluster.server.restored(directory.resolve("backup")), expected);
     }
 
-    @ParameterizedTest
-    @CsvSource({"11, 0", "12, 1"})
-    void fragmentationOutlastsAPurgeFromItsLevelOn(int level, double keptHours) {
-        start(level);
+    @Test
+    void fragmentationOutlastsAPurge() {
+        start(FeatureLevels.NEWEST);
         submit("t0", 2, 3, 0);
         submit("t1", 1, 2, 0);
         cluster.advanceSeconds(3_700);
@@ -191,7 +189,7 @@ class LossSumsTest {
         assertThat(recorded.getDeviceHours()).isEqualTo(1);
         assertThat(recorded.getJobs(0).getName()).isEqualTo("j1");
         LossStatement summed = statement(cluster.server, second, NO_RECORDS);
-        assertThat(summed.getFragmentation().getDeviceHours()).isEqualTo(keptHours);
+        assertThat(summed.getFragmentation().getDeviceHours()).isEqualTo(1);
         assertThat(hours(summed, LossCause.LOSS_CAUSE_FREE_WHILE_WAITING)).isEqualTo(1);
     }
 
@@ -227,7 +225,7 @@ class LossSumsTest {
         Map<Question, LossStatement> expected = fromRecords(random, began, HALF_HOUR);
 
         cluster.run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.USAGE_SUMS)));
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.OLDEST_SERVED)));
         purge();
 
         assertTotals(cluster.server, expected);

@@ -11,7 +11,6 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.subsystem.scheduling.SchedulerCounters;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,9 +27,6 @@ class SchedulerMetricsTest {
     @BeforeEach
     void export() {
         SchedulerMetrics.export(meters, counters, () -> leads);
-        Envelope.Builder raise = Envelope.newBuilder();
-        raise.getRaiseFeatureLevelBuilder().setLevel(FeatureLevels.NEWEST);
-        propose(raise);
     }
 
     @AfterEach

@@ -20,13 +20,11 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.FenceNode;
 import io.surestate.log.v1.LabelNode;
 import io.surestate.log.v1.Outcome;
-import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.log.v1.RemoveNode;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.replication.commit.CommandOutcome;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +40,10 @@ class NodeHealthTest {
     private final Map<String, NoAgent> agents = new TreeMap<>();
     private long sequence;
 
-    private void lead(int level, int nodes) {
+    private void lead(int nodes) {
         server.core().controllers().add(new RemediationController(server.core().controllerContext()));
         server.log().lead(1);
         server.settle();
-        run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)));
         IntStream.range(0, nodes).forEach(i -> join("n" + i, "i"));
     }
 
@@ -133,16 +129,8 @@ class NodeHealthTest {
     }
 
     @Test
-    void belowTheLevelNothingIsStored() {
-        lead(FeatureLevels.NODE_HEALTH - 1, 1);
-        check("n0", true, 0);
-        assertThat(status("n0").hasCordon()).isFalse();
-        assertThat(status("n0").hasHealth()).isFalse();
-    }
-
-    @Test
     void aFailingCheckCordonsUntilItPassesButNeverEndsAnOperatorsCordon() {
-        lead(FeatureLevels.NODE_HEALTH, 1);
+        lead(1);
         check("n0", true, 0);
         assertThat(status("n0").getCordon().getReason()).isEqualTo("check gpus failed: GPU 3 is gone");
         run(Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("n0")));
@@ -161,7 +149,7 @@ class NodeHealthTest {
 
     @Test
     void aFailureOfTheWholeFleetDrainsNothingAndIsRepairedOneByOneABoundedNumberOfTimes() {
-        lead(FeatureLevels.NODE_HEALTH, 3);
+        lead(3);
         agents.keySet().forEach(node -> check(node, true, 0));
         for (int repair = 0; repair < 6; repair++) {
             pass(2);
@@ -178,7 +166,7 @@ class NodeHealthTest {
 
     @Test
     void aJobMovesOnAfterAFailedPrologAndIsHeldWhenItFailsEverywhere() {
-        lead(FeatureLevels.NODE_HEALTH, 4);
+        lead(4);
         server.submit(LoneServer.job("j", 1, 1_000));
         String first = failProlog();
         assertThat(status(first).getCordon().getReason()).isEqualTo("prolog failed: no such user");
@@ -193,7 +181,7 @@ class NodeHealthTest {
 
     @Test
     void labelsOutlastARegistrationAndReachTheScheduler() {
-        lead(FeatureLevels.NODE_HEALTH, 1);
+        lead(1);
         Job.Builder job = LoneServer.job("j", 1, 1_000).toBuilder();
         job.getSpecBuilder().getGroupsBuilder(0).addNodeSelector("x=y");
         server.submit(job.build());
@@ -213,7 +201,7 @@ class NodeHealthTest {
 
     @Test
     void aNodeIsRemovedOnlyWhenLostAndEmpty() {
-        lead(FeatureLevels.NODE_HEALTH, 1);
+        lead(1);
         server.submit(LoneServer.job("j", 1, 1_000));
         Envelope.Builder remove =
                 Envelope.newBuilder().setRemoveNode(RemoveNode.newBuilder().setNode("n0"));

@@ -17,7 +17,6 @@ import io.surestate.log.v1.PutResources;
 import io.surestate.server.ServerCore;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.PoolMembers;
@@ -45,7 +44,7 @@ abstract class PoolFixture {
     final FakeProvider provider = new FakeProvider();
     final Queue<Runnable> calls = new ArrayDeque<>();
     final Set<String> booted = new TreeSet<>();
-    BatchCluster cluster = new BatchCluster(FeatureLevels.NEWEST, leading(new LoneServer()));
+    BatchCluster cluster = new BatchCluster(leading(new LoneServer()));
     /** Changes what each machine registers with. */
     BiConsumer<String, NodeSpec.Builder> hardware = (node, spec) -> {};
 
@@ -94,7 +93,7 @@ abstract class PoolFixture {
     /** The machines stay as they are. Those that run register again only after {@link #moveAgents}. */
     void restore(Path backup) {
         calls.clear();
-        cluster = new BatchCluster(FeatureLevels.NEWEST, leading(cluster.server.restored(backup)));
+        cluster = new BatchCluster(leading(cluster.server.restored(backup)));
         boots = false;
     }
 

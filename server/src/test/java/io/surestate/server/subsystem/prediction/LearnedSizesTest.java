@@ -307,7 +307,7 @@ class LearnedSizesTest {
     }
 
     @Test
-    void belowLevelEightNothingIsRetriedAndAnOptOutIsNotStored() {
+    void belowLevelEightNothingIsRetried() {
         learn();
         Job sized = admit(
                 auto(AutoSize.AUTO_SIZE_CPU).andThen(spec -> resources(spec).setMemoryBytes(MI)));
@@ -315,7 +315,5 @@ class LearnedSizesTest {
         old.run(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(sized)));
         old.fail(sized.getName());
         assertThat(old.phase(sized.getName())).isEqualTo("FAILED");
-        Job plain = sizing.admit(old.server.state(), admit(auto(AutoSize.AUTO_SIZE_NONE)));
-        assertThat(plain.getSpec().getGroups(0).getResources().getAutoList()).isEmpty();
     }
 }

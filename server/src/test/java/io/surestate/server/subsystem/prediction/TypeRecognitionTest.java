@@ -104,20 +104,6 @@ class TypeRecognitionTest {
                 .isEqualTo(JobType.JOB_TYPE_INFERENCE);
     }
 
-    @Test
-    void belowLevelEightJobsAreStoredAsBefore() {
-        BatchCluster cluster = new BatchCluster(7);
-        for (JobType type : new JobType[] {JobType.JOB_TYPE_UNSPECIFIED, JobType.JOB_TYPE_HPC}) {
-            assertThat(admit(cluster, training(type)))
-                    .isEqualTo(JobAdmission.admit(training(type), "default", "anonymous"));
-        }
-        assertThat(admit(cluster, training(JobType.JOB_TYPE_INFERENCE))
-                        .getSpec()
-                        .hasClassification())
-                .as("kept, for admission to refuse")
-                .isTrue();
-    }
-
     @ParameterizedTest
     @CsvSource({"7, true", "8, false"})
     void rulesForInferenceNeedLevelEight(int level, boolean rejected) {

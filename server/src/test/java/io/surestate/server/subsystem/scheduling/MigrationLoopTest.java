@@ -21,11 +21,9 @@ import io.surestate.api.v1.Telemetry;
 import io.surestate.log.v1.ChangeCordons;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -343,8 +341,6 @@ class MigrationLoopTest {
 
     @Test
     void aGangDoesNotMoveBetweenNodesThatAreDrainedOrOpenedTogether() {
-        propose(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.BULK_CORDONS)));
         join("n1", 4);
         server.submit(LoneServer.job("train", 1, 2_000));
         server.advance(200);
@@ -413,11 +409,6 @@ class MigrationLoopTest {
         assertThat(status("train").getPhase()).isEqualTo(phase);
     }
 
-    private void raiseLevel() {
-        propose(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.NEWEST)));
-    }
-
     private void runPair(String name) {
         Job.Builder job = onDevices(name, false).toBuilder();
         job.getSpecBuilder().getGroupsBuilder(0).setCount(2);
@@ -427,7 +418,6 @@ class MigrationLoopTest {
 
     @Test
     void aMaximumOfAnotherModelBlocksNoMigration() {
-        raiseLevel();
         joinDomain("n1", "a");
         runPair("train");
         Envelope.Builder model = Envelope.newBuilder();
@@ -469,7 +459,6 @@ class MigrationLoopTest {
 
     @Test
     void aGangMovesOnlyToADomainThatHasAnImexChannelForIt() {
-        raiseLevel();
         joinDomain("n1", "a");
         runPair("train");
         joinDomain("n2", "b");
@@ -490,7 +479,6 @@ class MigrationLoopTest {
     @ParameterizedTest
     @CsvSource({"4, n3", "1, n2"})
     void aGangMovesWithinItsComingReservationOnlyIfNothingElseHasRoom(int coresOutside, String expected) {
-        raiseLevel();
         join("n1", 2);
         server.submit(LoneServer.job("train", 1, 2_000));
         server.advance(200);
@@ -513,7 +501,6 @@ class MigrationLoopTest {
     @ParameterizedTest
     @CsvSource({"1000, 2", "2000, 2", "3000, 3"})
     void aMoveTakesAGangNoFurtherBeyondItsQuota(int maxMillicores, int tasks) {
-        raiseLevel();
         join("n1", 2);
         Job.Builder job = LoneServer.job("train", 4, 1_000).toBuilder();
         job.getSpecBuilder().getGroupsBuilder(0).setMinCount(2).setKeepFirstTask(true);

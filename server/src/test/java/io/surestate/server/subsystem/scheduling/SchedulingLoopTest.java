@@ -21,7 +21,6 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -448,8 +447,6 @@ class SchedulingLoopTest {
     @Test
     void growthThatWaitsForAMinimumRunTimeSaysSo() {
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 2));
-        Envelope.Builder level = Envelope.newBuilder();
-        level.getRaiseFeatureLevelBuilder().setLevel(FeatureLevels.NEWEST);
         Envelope.Builder settings = Envelope.newBuilder();
         settings.getSetQueueSettingsBuilder().getSettingsBuilder().setMinRunMillis(3_600_000);
         Envelope.Builder tenant = Envelope.newBuilder();
@@ -463,7 +460,7 @@ class SchedulingLoopTest {
         Envelope.Builder borrower = Envelope.newBuilder();
         borrower.getSubmitJobBuilder()
                 .setJob(JobAdmission.admit(LoneServer.job("borrower", 1, 1_000), "other", "anonymous"));
-        for (Envelope.Builder command : List.of(level, settings, tenant, borrower)) {
+        for (Envelope.Builder command : List.of(settings, tenant, borrower)) {
             var unused = server.core().commit().submit(command.build());
             server.advance(100);
         }

@@ -27,7 +27,6 @@ import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.power.PowerController;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -78,7 +77,7 @@ final class ServiceCluster {
         List.of(power, services).forEach(core.controllers()::add);
         server.log().lead(1);
         server.settle();
-        cluster = new BatchCluster(FeatureLevels.NEWEST, server);
+        cluster = new BatchCluster(server);
         cluster.onHeartbeat(this::probe);
         IntStream.range(0, count).forEach(any -> node(spec -> {}));
     }

@@ -11,12 +11,10 @@ import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.FreezeCluster;
 import io.surestate.log.v1.PutResources;
-import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.node.session.AgentLink;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +73,6 @@ class SettingsTest {
         }
         server.log().lead(1);
         server.settle();
-        submit(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.RESOURCE_KINDS)));
         agent.connect();
         agent.beat();
     }

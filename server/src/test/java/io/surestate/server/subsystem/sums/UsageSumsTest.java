@@ -34,6 +34,7 @@ import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.StoredSums;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.ClusterState;
@@ -213,7 +214,7 @@ class UsageSumsTest {
 
     private void raiseLevel() {
         cluster.run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.USAGE_SUMS)));
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.OLDEST_SERVED)));
     }
 
     private void purge() {
@@ -253,8 +254,6 @@ class UsageSumsTest {
         Random random = new Random(4);
         start(FeatureLevels.USAGE_SUMS - 1);
         work(random, false);
-        assertRandomWindows(cluster.server, random, 1_000);
-
         raiseLevel();
         assertRandomWindows(cluster.server, random, 1_000);
         advance(5);
@@ -267,8 +266,18 @@ class UsageSumsTest {
         start(FeatureLevels.USAGE_SUMS - 1);
         submit(new Random(5));
         advance(5);
-        purge();
-
+        names.forEach(cluster::cancel);
+        cluster.run(Envelope.newBuilder()
+                .setSetHistoryLimits(SetHistoryLimits.newBuilder()
+                        .setLimits(HistoryLimits.newBuilder().setAgeMillis(2 * HALF_HOUR))));
+        cluster.server.stall(2 * DAY);
+        HistoryRecord oldest =
+                cluster.view().history().records().jobsAfter("", 1).records().get(0);
+        cluster.run(Envelope.newBuilder()
+                .setDeleteHistory(DeleteHistory.newBuilder()
+                        .addAllRows(oldest.rows())
+                        .setBytes(oldest.bytes())
+                        .setJobs(1)));
         raiseLevel();
 
         assertThat(sums(cluster.server, window(0, 0)).getCompleteFromMillis()).isEqualTo(cluster.inSeconds(-3_600));
@@ -315,9 +324,9 @@ class UsageSumsTest {
         cluster.run(byPlatform().setCommitPlan(CommitPlan.newBuilder().setPlan(namedGpu("old", 0))));
         advance(10);
         cluster.run(release);
+        raiseLevel();
+        assertLeased(10, 0);
         advance(30);
-        cluster.run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.LEASES)));
         assertLeased(10, 0);
 
         Hold hold = cluster.run(byPlatform()

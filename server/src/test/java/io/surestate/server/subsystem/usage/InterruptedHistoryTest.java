@@ -11,6 +11,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.UsageDimension;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
+import io.surestate.log.v1.Tick;
 import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.tenant.DecayedUsage;
@@ -20,7 +21,6 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.losses.LossReport;
 import io.surestate.server.subsystem.sums.SumsQuery;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -59,7 +59,9 @@ class InterruptedHistoryTest {
         LoneServer restored = cluster.server.restored(directory.resolve("backup"));
         restored.log().lead(1);
         restored.settle();
-        cluster = new BatchCluster(FeatureLevels.NEWEST, restored);
+        cluster = new BatchCluster(restored);
+        // The first entry of the new cluster records the outage.
+        cluster.run(Envelope.newBuilder().setTick(Tick.getDefaultInstance()));
     }
 
     /** Finishes a job of 30 kB each second. */

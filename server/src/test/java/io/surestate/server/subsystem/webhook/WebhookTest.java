@@ -105,8 +105,8 @@ class WebhookTest {
         controller.begin(1);
         status = 503;
         Job running = job("1-0", JobPhase.JOB_PHASE_RUNNING, NotifyOn.NOTIFY_ON_START, NotifyOn.NOTIFY_ON_END);
-        controller.note(running);
-        controller.note(job(
+        store(running);
+        store(job(
                 "1-0",
                 JobPhase.JOB_PHASE_FAILED,
                 NotifyOn.NOTIFY_ON_START,
@@ -117,8 +117,6 @@ class WebhookTest {
         bodies.clear();
         status = 204;
         pass(200);
-        controller.note(running);
-        pass(5);
         assertThat(bodies).hasSize(2).last().asString().contains("Job vision/train failed");
         assertThat(results).containsExactly("delivered", "delivered");
     }
@@ -128,7 +126,7 @@ class WebhookTest {
         controller.begin(1);
         for (int answer : List.of(404, 302, 500)) {
             status = answer;
-            controller.note(job(answer + "-0", JobPhase.JOB_PHASE_CANCELLED, NotifyOn.NOTIFY_ON_END));
+            store(job(answer + "-0", JobPhase.JOB_PHASE_CANCELLED, NotifyOn.NOTIFY_ON_END));
             pass(600);
         }
         assertThat(bodies).hasSize(2 + WebhookController.ATTEMPTS_MAX);
@@ -145,7 +143,7 @@ class WebhookTest {
         };
         controller.begin(1);
         IntStream.range(0, 50)
-                .forEach(job -> controller.note(job(job + "-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
+                .forEach(job -> store(job(job + "-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
         for (int step = 0; step < 750; step++) {
             now += 100;
             controller.poll();
@@ -159,7 +157,7 @@ class WebhookTest {
     void waitsAsLongAsRetryAfterSaysAndLittleLonger(String header) {
         receiver = () -> new Answer(503, header);
         controller.begin(1);
-        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        store(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
         pass(100);
         assertThat(bodies).hasSize(1);
         receiver = () -> new Answer(200, "");
@@ -172,8 +170,8 @@ class WebhookTest {
     void noRetryAfterKeepsACallForEver(String header) {
         receiver = () -> new Answer(429, header);
         controller.begin(1);
-        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
-        pass((int) (WebhookController.AGE_MILLIS_MAX / 1_000));
+        store(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        pass(1 + (int) (WebhookController.AGE_MILLIS_MAX / 1_000));
         assertThat(results).containsExactly("failed");
     }
 
@@ -242,13 +240,12 @@ class WebhookTest {
     }
 
     @Test
-    void aNewLeaderDeliversOnlyRecentEventsThatWereAskedFor() {
-        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_FAIL));
-        now += WebhookController.RECENT_MILLIS;
-        controller.note(job("2-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_FAIL));
-        controller.note(job("3-0", JobPhase.JOB_PHASE_SUCCEEDED, NotifyOn.NOTIFY_ON_FAIL));
+    void deliversOnlyTheEventsThatWereAskedFor() {
+        store(job("2-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_FAIL));
+        store(job("3-0", JobPhase.JOB_PHASE_SUCCEEDED, NotifyOn.NOTIFY_ON_FAIL));
         controller.begin(2);
         pass(2);
+
         assertThat(bodies).singleElement().asString().contains("lab/2-0/FAILED");
     }
 

@@ -1,6 +1,5 @@
 package io.surestate.statemachine.job.change;
 
-import io.surestate.api.AgentFeatures;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.Outcome;
@@ -12,6 +11,9 @@ import java.util.Optional;
 
 /** Refuses changes of running tasks that agents of 0.2.0 and older would silently ignore. */
 final class OldAgents {
+    /** Both releases report this. */
+    private static final String VERSION = "0.1.0";
+
     private OldAgents() {}
 
     /** Those that have a node and are not stopping. */
@@ -29,7 +31,7 @@ final class OldAgents {
         return placedTasks(txn, job).stream()
                 .flatMap(task -> txn.state().node(task.getNode()).stream())
                 .map(NodeEntry::node)
-                .filter(node -> !AgentFeatures.areSupportedBy(node.getStatus().getAgentVersion()))
+                .filter(node -> node.getStatus().getAgentVersion().equals(VERSION))
                 .findFirst()
                 .map(node -> LiveJobs.illegal(
                         job, "agents of version 0.3.0 or newer; that of node " + node.getName() + " cannot " + action));

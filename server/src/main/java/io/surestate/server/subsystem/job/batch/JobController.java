@@ -12,7 +12,6 @@ import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.controller.Planner;
 import io.surestate.server.replication.apply.ChangedJobs;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Reserves;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -76,9 +75,6 @@ public final class JobController implements Controller {
         StateView view = context.views().newest();
         ClusterMeta meta = view.state().meta();
         List<Job> changed = changes.takeUpTo(view.revision());
-        if (meta.getFeatureLevel() < FeatureLevels.BATCH_JOBS) {
-            return;
-        }
         changed.forEach(job -> queue.changed(job, meta));
         if (!scannedWith.equals(OptionalLong.of(meta.getWallOffsetMillis()))) {
             scannedWith = OptionalLong.of(meta.getWallOffsetMillis());

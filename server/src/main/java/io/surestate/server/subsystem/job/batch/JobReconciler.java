@@ -8,7 +8,6 @@ import io.surestate.log.v1.JobReconciliation;
 import io.surestate.scheduler.jobclass.LateSizeCheck;
 import io.surestate.server.api.request.ObjectShares;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobTimers;
@@ -95,9 +94,7 @@ final class JobReconciler {
         }
         DependencyCheck check = DependencyCheck.of(view, job, nowMillis);
         check.dueMillis().ifPresent(due -> wakeUps.put(job.getUid(), due));
-        if (view.state().meta().getFeatureLevel() >= FeatureLevels.ELEMENT_CHANGES) {
-            found.setGeneration(job.getGeneration());
-        }
+        found.setGeneration(job.getGeneration());
         if (!check.satisfied().isEmpty()) {
             found.setSatisfied(Dependency.toMessage(check.satisfied()));
         }

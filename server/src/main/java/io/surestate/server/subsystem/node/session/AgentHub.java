@@ -217,7 +217,7 @@ public final class AgentHub implements Controller {
             return;
         }
         Envelope.Builder command =
-                Envelope.newBuilder().setRegisterNode(RegisterNode.newBuilder().setHello(hello));
+                Envelope.newBuilder().setRegisterNode(RegisterNode.newBuilder().setHello(VersionCheck.addTo(hello)));
         if (views.newest()
                 .state()
                 .node(hello.getNodeName())
@@ -431,7 +431,9 @@ public final class AgentHub implements Controller {
             return;
         }
         Envelope.Builder command = Envelope.newBuilder()
-                .setReportTasks(ReportTasks.newBuilder().setNode(session.node()).setReport(report));
+                .setReportTasks(ReportTasks.newBuilder()
+                        .setNode(session.node())
+                        .setReport(VersionCheck.addTo(report, session.hello())));
         proposals.propose(command, (committed, failure) -> {
             if (committed == null) {
                 return;

@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.AgentFeatures;
 import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
 import io.surestate.api.StallPolicies;
@@ -11,25 +10,23 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
-import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.Maintenance;
-import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.RepairOrder;
 import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.Task;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.node.AgentVersions;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -46,7 +43,6 @@ import java.util.TreeMap;
 
 /** Computes a node's desired state from the cluster state. Pure. */
 final class DesiredTasks {
-    private static final String MASTER_PORT = "MASTER_PORT";
 
     private DesiredTasks() {}
 
@@ -117,24 +113,7 @@ final class DesiredTasks {
             return task;
         }
         gangs.put(ref.getJobUid(), gangRanks.gang());
-        DesiredTask.Builder ranked = task.toBuilder().setRank(rank);
-        int port = gangRanks.gang().getMasterPort();
-        if (port != 0 && needsPortInEnvironment(rankCache, task)) {
-            ranked.getGroupBuilder()
-                    .addEnv(EnvVar.newBuilder().setName(MASTER_PORT).setValue(Integer.toString(port)));
-        }
-        return ranked.build();
-    }
-
-    /** Released agents ignore the gang's reserved port, but let the job's environment override the one that they compute. */
-    private static boolean needsPortInEnvironment(GangRanks rankCache, DesiredTask task) {
-        return rankCache
-                        .state()
-                        .node(task.getAllocation().getNode())
-                        .filter(entry -> entry.node().getSpec().getMasterPorts().isEmpty())
-                        .isPresent()
-                && task.getGroup().getEnvList().stream()
-                        .noneMatch(variable -> variable.getName().equals(MASTER_PORT));
+        return task.toBuilder().setRank(rank).build();
     }
 
     private static Optional<DesiredTask> desired(GangRanks rankCache, Allocation allocation, StartData startData) {
@@ -168,35 +147,15 @@ final class DesiredTasks {
 
     private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task, StartData startData) {
         NodeEntry entry = state.node(task.getAllocation().getNode()).orElseThrow();
-        if (!Verdicts.permits(entry, job.getSpec(), state.meta().getTimeMillis())) {
-            // It waits, without its command or secrets, until the node is attested again or the task is moved away.
+        if (!Verdicts.permits(entry, job.getSpec(), state.meta().getTimeMillis())
+                || AgentVersions.isOutdated(entry.node().getStatus().getAgentVersion())) {
+            // It waits, without its command or secrets, until the node is attested or upgraded, or the task is moved.
             return DesiredStateLimit.brief(task);
         }
-        if (task.getGroup().getDataSetsCount() > 0 && !AgentFeatures.copiesDataSets(entry.node())) {
-            return refusal(task, "dataSets", "0.8.0");
-        }
-        Optional<String> field = AgentFeatures.usedBy(job.getSpec(), task.getGroup());
-        if (field.isEmpty()) {
-            return task;
-        }
-        Node node = entry.node();
-        return AgentFeatures.areSupportedBy(node.getStatus().getAgentVersion())
-                ? task.toBuilder()
-                        .addAllImages(ImageDigests.of(state, job, task.getGroup()))
-                        .mergeFrom(startData.of(state, job, task.getGroup(), node.getName()))
-                        .build()
-                : refusal(task, field.get(), "0.3.0");
-    }
-
-    /** An old agent can only be given a command that fails with the reason. */
-    private static DesiredTask refusal(DesiredTask task, String field, String version) {
-        String reason =
-                "surestate: " + field + ": unknown to this node's agent (expected: version " + version + " or newer)";
         return task.toBuilder()
-                .setGroup(TaskGroup.newBuilder()
-                        .setName(task.getGroup().getName())
-                        .setCount(task.getGroup().getCount())
-                        .addAllCommand(List.of("sh", "-c", "echo \"$0\" >&2; exit 1", reason)))
+                .addAllImages(ImageDigests.of(state, job, task.getGroup()))
+                .mergeFrom(
+                        startData.of(state, job, task.getGroup(), entry.node().getName()))
                 .build();
     }
 

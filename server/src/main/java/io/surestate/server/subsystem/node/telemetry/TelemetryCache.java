@@ -100,7 +100,7 @@ public final class TelemetryCache implements NodeSignals {
         return byNode.computeIfAbsent(node, first -> inOrder.computeIfAbsent(node, same -> new ObservedNode()));
     }
 
-    /** Takes the node's wall clock, which is 0 for an older agent, and the leader's. */
+    /** Takes the node's wall clock, or 0 if it has sent none, and the leader's. */
     private void recordClock(String node, long wallMillis, long ownWallMillis) {
         observed(node).recordClockOffset(wallMillis == 0 ? 0 : wallMillis - ownWallMillis);
     }

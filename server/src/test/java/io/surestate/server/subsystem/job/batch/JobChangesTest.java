@@ -287,7 +287,7 @@ class JobChangesTest {
 
     @Test
     void whatAnOldAgentWouldIgnoreIsRefused() {
-        cluster = new BatchCluster().oldNode("old", 2);
+        cluster = new BatchCluster().node("old", 2);
         submit("plain", 9, 1);
         cluster.submit(
                 "warned",
@@ -295,6 +295,7 @@ class JobChangesTest {
                         .getTimeLimitSignalBuilder()
                         .setSignal("SIGUSR1"));
 
+        cluster.node("old", 2, "0.1.0");
         assertThat(signal("plain")).contains("node old");
         assertThat(limit("warned", 5, true)).contains("node old");
         assertThat(limit("plain", 5, true) + requeue("warned", false)).isEmpty();

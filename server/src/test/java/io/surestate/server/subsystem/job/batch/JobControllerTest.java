@@ -365,7 +365,7 @@ class JobControllerTest {
 
     @Test
     void anOlderFeatureLevelAppliesAJobAsIfItHadNoneOfTheseFields() {
-        LoneServer old = LoneServer.leading();
+        LoneServer old = LoneServer.leading(1);
         Job.Builder job = LoneServer.job("a", 1, 1_000).toBuilder();
         job.getSpecBuilder().setDeadlineMillis(1).getArrayBuilder().setIndices("0-9");
         old.submit(job.build());

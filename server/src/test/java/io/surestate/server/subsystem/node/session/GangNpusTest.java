@@ -10,7 +10,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.server.fixture.BatchCluster;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GangNpusTest {
-    private final BatchCluster cluster = new BatchCluster(FeatureLevels.NEWEST);
+    private final BatchCluster cluster = new BatchCluster();
     private String model = "Ascend 910B3";
 
     private void node(String name, boolean described) {

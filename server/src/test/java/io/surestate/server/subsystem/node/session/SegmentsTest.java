@@ -35,7 +35,7 @@ class SegmentsTest {
 
     @Test
     void eachJobHasItsOwnPortsWhichItsPeersKnowUntilNoneAreLeft() {
-        BatchCluster cluster = twoNodes(FeatureLevels.NETWORK_SEGMENTS);
+        BatchCluster cluster = twoNodes(FeatureLevels.NEWEST);
         IntStream.range(0, SegmentLimits.RANGES).forEach(i -> submit(cluster, "j" + i));
 
         List<Segment> first = desired(cluster, "n1").getSegmentsList();

@@ -8,14 +8,13 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.server.fixture.BatchCluster;
-import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class TaskPortsTest {
-    private final BatchCluster cluster = new BatchCluster(FeatureLevels.NAMED_PORTS).startingNoTasks();
+    private final BatchCluster cluster = new BatchCluster().startingNoTasks();
 
     private DesiredTask task(String node, String job) {
         return DesiredTasks.of(new GangRanks(cluster.server.state()), node, StartData.NONE).getTasksList().stream()
@@ -56,14 +55,6 @@ class TaskPortsTest {
         assertThat(task("n1", "first").getStartError()).isEmpty();
         assertThat(task("n1", "late").getStartError()).contains("no room for 1 port", "masterPorts");
         assertThat(variables("n1", "late")).doesNotContainKey("SURESTATE_PORT_A");
-    }
-
-    @Test
-    void anAgentThatWouldIgnoreTheErrorGetsACommandThatFails() {
-        cluster.oldNode("n1", 2).submit("job", spec -> spec.addPorts("a"));
-
-        assertThat(String.join(" ", task("n1", "job").getGroup().getCommandList()))
-                .contains("ports: unknown to this node's agent");
     }
 
     @Test

@@ -1,14 +1,14 @@
-package io.surestate.api.field;
+package io.surestate.statemachine.resource;
 
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.QueueSettings;
 
 /** Converts the queue's settings to the form in which they are stored. Apply uses this, so a result never changes. Pure. */
-public final class StoredQueueSettings {
+final class StoredQueueSettings {
     private StoredQueueSettings() {}
 
     /** Leaves out each setting that is off, so that the result needs no {@link SettingLevel} for it. */
-    public static QueueSettings of(ClusterQueueSettings object) {
+    static QueueSettings of(ClusterQueueSettings object) {
         QueueSettings.Builder row = QueueSettings.newBuilder();
         if (object.getLimitExternalSchedulers()) {
             row.setLimitExternalSchedulers(true);

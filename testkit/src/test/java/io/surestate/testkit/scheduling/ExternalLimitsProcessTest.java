@@ -1,4 +1,4 @@
-package io.surestate.testkit.upgrade;
+package io.surestate.testkit.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Limits on the plans of clients, on three servers, for this ssctl and for that of 0.4.0. */
+/** Limits on the plans of clients, on three servers. */
 @Tag("scheduling")
 class ExternalLimitsProcessTest {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -75,8 +75,6 @@ class ExternalLimitsProcessTest {
                                 .out())
                         .contains("QUOTA");
             }
-            assertThat(commitWithReleasedSsctl(layout.endpoint(0), plan("b", node.apply(open), 1)))
-                    .contains("TAKEN", "quota on gpu of tenant default");
 
             // The nodes register again at some time, with new epochs.
             for (int i = 0; i < 3; i++) {
@@ -95,10 +93,5 @@ class ExternalLimitsProcessTest {
             Supplier<String> intruder = () -> plan("b", node.apply(reserved), 1);
             await().atMost(SOON).until(() -> ssctl.run("plan commit -f -", intruder.get()), run -> run.exitCode() == 0);
         }
-    }
-
-    private String commitWithReleasedSsctl(Endpoint server, String plan) throws Exception {
-        return new ReleasedSsctl(Release.V0_4_0.classPath(), directory, Map.of("SSCTL_SERVER", server.toString()))
-                .runExpecting(1, plan, "plan", "commit", "-f", "-");
     }
 }
