@@ -53,8 +53,12 @@ def cancel():
         for node in part["job_resources"]["nodes"]["allocation"]:
             print(part["name"], part["het_job_offset"]["number"], node["cpus"]["used"])
     runner.cancel(job)
-    runner.wait(job, wait_interval=1)
-    print([str(app.state) for app in runner.list("slurm") if app.app_handle == job])
+    number = job.rpartition("/")[2]
+    while subprocess.check_output(["squeue", "-h", "-j", number]):
+        time.sleep(1)
+    # TorchX 0.7 knows neither "CANCELLED by UID" nor a state that is a list, both of which Slurm 24.11 prints.
+    listed = json.loads(subprocess.check_output(["sacct", "--json", "-S1970-01-01-00:00:01"]))["jobs"]
+    print([each["state"]["current"] for each in listed if str(each["job_id"]) == number])
 
 
 def retry():

@@ -24,7 +24,8 @@ final class OpenMpiDetection {
     /** This finds a module that a script loads, and a program among the arguments of another. */
     private static final Pattern OPEN_MPI_IN_WRAPPER = Pattern.compile("(?i)open-?mpi|hpc-?x|" + OPEN_MPI.pattern());
 
-    private static final Pattern STEP_ID = Pattern.compile("SLURM_STEP_ID");
+    /** A program may add the prefix by itself. */
+    private static final Pattern STEP_ID = Pattern.compile("(SLURM_|\\b)STEP_ID");
 
     private final CommandFiles files;
 

@@ -46,7 +46,7 @@ class JobClassesTest {
                             .err())
                     .contains("maxTimeLimit of class debug", "partitions that allow it: batch");
             assertThat(cluster.ssctl(alice, "slurm sbatch -p dbug --wrap true").err())
-                    .contains("a partition that you may use");
+                    .contains("--partition: \"dbug\"", "one that sinfo lists");
             assertThat(cluster.ssctl(alice, "slurm sbatch --qos high --wrap true")
                             .err())
                     .contains("PERMISSION_DENIED");
@@ -56,7 +56,7 @@ class JobClassesTest {
             assertThat(run(cluster, alice, "slurm squeue -h -o %P,%q,%l -j " + number))
                     .isEqualTo("debug,normal,30:00");
             assertThat(run(cluster, alice, "job get -o yaml " + number)).contains("SLURM_JOB_QOS");
-            assertThat(run(cluster, alice, "slurm sacct -nP -q normal -o Partition,QOS"))
+            assertThat(run(cluster, alice, "slurm sacct -nP -q normal -o Partition,QOS -j " + number))
                     .isEqualTo("debug|normal");
             assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos format=Name,Priority,MaxTRESPU,MaxSubmitPU")
                             .lines())

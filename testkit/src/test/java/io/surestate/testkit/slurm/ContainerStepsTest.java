@@ -69,7 +69,7 @@ class ContainerStepsTest extends TwoNodeSlurm {
         assertThat(run("""
                 id=$(sbatch --parsable job.sh)
                 until [ -e up-0 -a -e up-1 ]; do sleep 0.1; done
-                printf 'cat /tmp/f; tty; exit\\n' | srun --jobid $id -w n2 --container-name=main --pty sh >terminal.out
+                printf 'cat /tmp/f; tty; exit\\n' | srun --jobid $id --overlap -w n2 --container-name=main --pty sh >terminal.out
                 grep -o '^shared\\|/dev/pts' terminal.out
                 scancel -s USR1 $id
                 while [ -n "$(squeue -h -j $id)" ]; do sleep 0.1; done

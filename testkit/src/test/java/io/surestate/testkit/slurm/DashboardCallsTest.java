@@ -22,7 +22,7 @@ class DashboardCallsTest extends TwoNodeSlurm {
                 id=$(sbatch --parsable -w n2 -L solver:3 --wrap 'touch began; sleep 600')
                 until [ -e began ]; do sleep 0.1; done
                 sdiag | grep ^Jobs | tr -s ' ' | paste -sd,
-                sdiag --json | grep -c '"schedule_cycle_total" : [1-9]'
+                sdiag --json | grep -c '"schedule_cycle_total": [1-9]'
                 scontrol -o show licenses
                 scontrol show licenses --json | grep -o '"Used": 3'
                 scontrol -o show jobs | grep -o 'JobState=[A-Z]*' | sort | paste -sd,

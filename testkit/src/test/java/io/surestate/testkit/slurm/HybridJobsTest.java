@@ -61,7 +61,7 @@ class HybridJobsTest {
                             "gres/gpu=2,gres/qpu=2",
                             "gres/gpu=2,gres/qpu=1",
                             " GRES=gpu:2,qpu:1",
-                            "TresPerNode=gres:gpu:2,gres:qpu:1",
+                            "TresPerNode=gres/gpu:2,gres/qpu:1",
                             "0");
         }
     }

@@ -39,7 +39,7 @@ class InteractiveJobsTest extends TwoNodeSlurm {
         assertThat(run("""
                 salloc -N2 -J good ./work </dev/null
                 salloc -J bad sh -c 'exit 4' </dev/null || echo $?
-                sacct -nP --name good,bad -o JobName,State,ExitCode | sort
+                sacct -nPX --name good,bad -o JobName,State,ExitCode | sort
                 """)).containsExactly("n1 n2", "3 hello", "4", "bad|FAILED|4:0", "good|COMPLETED|0:0");
     }
 
@@ -48,9 +48,10 @@ class InteractiveJobsTest extends TwoNodeSlurm {
         assertThat(run("""
                 salloc -J orphan --begin=now+1hour true </dev/null 2>orphan.err &
                 until grep -q 'start time' orphan.err; do kill -0 $!; sleep 0.1; done
+                id=$(squeue -h -n orphan -o %i)
                 kill -9 $!
                 for try in $(seq 30); do test -z "$(squeue -h -n orphan)" && break; done
-                sacct -nP --name orphan -o State
+                sacct -nP -j $id -o State
                 """)).singleElement().asString().startsWith("CANCELLED");
     }
 
@@ -69,7 +70,7 @@ class InteractiveJobsTest extends TwoNodeSlurm {
         assertThat(run("""
                 printf 'tty\\nexit\\n' | srun -J shell$$ %s --pty sh >terminal.out
                 grep -o /dev/pts terminal.out
-                sacct -nP --name shell$$ -o State
+                sacct -nPX --name shell$$ -o State
                 """.formatted(image))).containsExactly("/dev/pts", "COMPLETED");
     }
 

@@ -36,7 +36,8 @@ class JoinedStepsTest extends TwoNodeSlurm {
 
     @Test
     void oneCommandRunsInTheCallersDirectoryAndNotInTheJobs() throws Exception {
-        assertThat(run(JOB + """
+        assertThat(run("""
+                id=$(salloc --no-shell 2>&1 | sed -n 's/.*Granted job allocation //p')
                 mkdir elsewhere; touch results elsewhere/results
                 (cd elsewhere; srun --jobid $id rm results </dev/null)
                 find . -name results

@@ -69,8 +69,8 @@ class PortalsTest extends TwoNodeSlurm {
                 .singleElement()
                 .asString()
                 .matches(
-                        "(\\d+\\|){2}surestate\\|batch\\|normal\\|research\\|(\\d+\\|){2}alice\\|\\d+\\|([-0-9T:]{19}\\|){4}"
-                                + "[0-9:]{8}\\|0:0\\|COMPLETED\\|1\\|1\\|1\\|300M\\|(cpu=1,mem=300M,node=1\\|){2}00:05:00\\|n\\d\\|counted");
+                        "(\\d+\\|){2}surestate\\|batch\\|normal\\|research\\|[-\\w]+\\|\\d+\\|alice\\|\\d+\\|([-0-9T:]{19}\\|){4}"
+                                + "[0-9:]{8}\\|0:0\\|COMPLETED\\|1\\|1\\|1\\|300M\\|(billing=1,cpu=1,mem=300M,node=1\\|){2}00:05:00\\|n\\d\\|counted");
     }
 
     @Test

@@ -92,7 +92,7 @@ class SlurmControlTest {
                 ssctl job update $id --time 20m >&2
                 ssctl job wait $id >&2
                 cat other code
-                sacct -nPD -j $id -o State
+                sacct -nPDX -j $id -o State
                 scontrol requeue $other 2>&1 | grep -o 'without --no-requeue'
                 held=$(sbatch --parsable -H --wrap true)
                 ssctl job requeue $held | grep -o 'is not running; it is held'
@@ -100,7 +100,7 @@ class SlurmControlTest {
                 """))
                 .containsExactly(
                         "only an admin",
-                        "2:00:00 -3",
+                        "2:00:00 998",
                         "job of the token",
                         "0",
                         "REQUEUED",

@@ -207,9 +207,9 @@ class SlurmJobsTest {
                         "code=5",
                         "A 2",
                         "B",
-                        "A_1|COMPLETED|0:0",
+                        "A_1|COMPLETED|0:0", "A_1.batch|COMPLETED|0:0",
                         "A_3|CANCELLED|0:0",
-                        "B|FAILED|3:0");
+                        "B|FAILED|3:0", "B.batch|FAILED|3:0");
     }
 
     @Test
@@ -248,8 +248,8 @@ class SlurmJobsTest {
         script(
                 "#!/bin/bash\n#SBATCH -N2 --exclusive -o job.out\nsrun sh -c 'echo $SLURM_GPUS_ON_NODE $(echo $CUDA_VISIBLE_DEVICES | tr , \" \" | wc -w)'\n");
 
-        assertThat(run("id=$(sbatch --parsable -W job.sh); cat job.out; sacct -nP -j $id -o AllocTRES"))
-                .containsExactly("2 2", "2 2", "cpu=4,mem=4G,node=2,gres/gpu=4");
+        assertThat(run("id=$(sbatch --parsable -W job.sh); cat job.out; sacct -nPX -j $id -o AllocTRES"))
+                .containsExactly("2 2", "2 2", "billing=4,cpu=4,gres/gpu=4,mem=4G,node=2");
     }
 
     @Test

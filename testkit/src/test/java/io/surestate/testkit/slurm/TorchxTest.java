@@ -33,8 +33,8 @@ class TorchxTest extends TwoNodeSlurm {
     }
 
     @Test
-    void cancelsAndLists() throws Exception {
-        assertThat(torchx("cancel")).containsExactly("leader-0 0 1", "worker-0 1 1", "['CANCELLED']");
+    void cancelsAllReplicas() throws Exception {
+        assertThat(torchx("cancel")).containsExactly("leader-0 0 1", "worker-0 1 1", "[['CANCELLED']]");
     }
 
     @Test
