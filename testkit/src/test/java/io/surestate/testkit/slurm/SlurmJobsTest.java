@@ -207,9 +207,11 @@ class SlurmJobsTest {
                         "code=5",
                         "A 2",
                         "B",
-                        "A_1|COMPLETED|0:0", "A_1.batch|COMPLETED|0:0",
+                        "A_1|COMPLETED|0:0",
+                        "A_1.batch|COMPLETED|0:0",
                         "A_3|CANCELLED|0:0",
-                        "B|FAILED|3:0", "B.batch|FAILED|3:0");
+                        "B|FAILED|3:0",
+                        "B.batch|FAILED|3:0");
     }
 
     @Test
