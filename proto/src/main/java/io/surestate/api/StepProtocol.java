@@ -1,7 +1,6 @@
 package io.surestate.api;
 
 import io.surestate.api.limits.JobLimits;
-import io.surestate.api.v1.ExecStart;
 
 /**
  * Defines the constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl module
@@ -134,9 +133,4 @@ public final class StepProtocol {
     public static final String ENCODED_VARIABLE_PREFIX = "SLURM_ENCODED_";
 
     private StepProtocol() {}
-
-    /** Returns whether an Exec starts or controls a step. */
-    public static boolean isOfStep(ExecStart start) {
-        return StepExec.of(start).isPresent();
-    }
 }

@@ -48,11 +48,6 @@ public final class OptionSyntax {
         return declared;
     }
 
-    /** Returns the long names with their dashes, aliases included. */
-    public List<String> longNames() {
-        return byName.keySet().stream().filter(name -> name.startsWith("--")).toList();
-    }
-
     /** Returns the option for this key. Only a key from {@link OptionKey#ifDeclared} may have none. */
     Optional<Option> resolve(OptionKey key) {
         return key instanceof OptionKey.IfDeclared lenient

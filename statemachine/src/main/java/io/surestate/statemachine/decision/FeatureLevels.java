@@ -57,9 +57,6 @@ public final class FeatureLevels {
     /** Tenants have limits on pending jobs, priority and time limits. */
     public static final int TENANT_LIMITS = 8;
 
-    /** A token can have the role {@code metrics}. */
-    public static final int METRICS_ROLE = 8;
-
     /** Failed hooks cordon nodes, repairs and changed labels are stored, and lost nodes can be removed. */
     public static final int NODE_HEALTH = 8;
 
@@ -139,8 +136,6 @@ public final class FeatureLevels {
     /** A job with several GPU tasks gets an IMEX channel of its own in each NVLink domain. */
     public static final int IMEX_CHANNELS = 9;
 
-    /** A group with slices can limit its tasks per node. */
-    public static final int SLICES_OF_NODES = 9;
     /** Jobs reserve named ports. */
     public static final int NAMED_PORTS = 9;
 
@@ -225,9 +220,6 @@ public final class FeatureLevels {
     /** The queue settings have the edition of strict Slurm mode. */
     public static final int SLURM_EDITIONS = 12;
 
-    /** The sums of losses have the cause fragmentation. */
-    public static final int FRAGMENTATION_SUMS = 12;
-
     /** The exit of a program counts although its node was rebooted or lost before the task's final report. */
     public static final int LATE_EXITS = 12;
 
@@ -260,9 +252,6 @@ public final class FeatureLevels {
 
     /** A job keeps the classes and the time limit that its user stated, and the time of its release. */
     public static final int STATED_REQUESTS = 12;
-
-    /** A job can turn the delay of its growth off, so the scheduler may delay it. */
-    public static final int GROWTH_DELAYS = 12;
 
     /** A job that was held while it ran begins no further attempt, neither on its spares nor by a move. */
     public static final int HOLD_STOPS_RESTARTS = 12;
