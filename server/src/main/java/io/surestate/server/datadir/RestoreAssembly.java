@@ -38,7 +38,7 @@ public final class RestoreAssembly {
         this.directory = config.dataDir().toAbsolutePath();
     }
 
-    /** @param featureLevel that of the restored state */
+    /** Describes a backup, with the feature level of its state. */
     public record Restored(BackupInfo backup, int featureLevel) {}
 
     /** Returns what the backup held; {@link ConfigException} says why not. The directory's identity is written last: no server starts on a part. */
