@@ -138,6 +138,7 @@ class SlurmCommandsTest {
     @ParameterizedTest
     @CsvSource({
         "scancel,missing",
+        "'scancel -u anonymous ,',job id",
         "scancel -s USR3 31,1 to 31",
         "squeue -O colour,JobID",
         "squeue -t asleep,PENDING",
@@ -227,6 +228,14 @@ class SlurmCommandsTest {
         assertThat(run("scancel 31.0").err()).isEmpty();
         assertThat(run("scancel -v 31.0").err()).contains("31.0: Job/step already completing or completed");
         assertThat(run("scancel -s USR1 31.0").err()).contains("31.0");
+    }
+
+    @Test
+    void anEmptyIdDoesNotLeaveScancelToItsFilters() {
+        CommandRun run = CommandRun.of(cluster, "slurm", "scancel", "-u", "anonymous", "");
+
+        assertThat(run.err()).contains("USAGE", "job id");
+        assertThat(cluster.cancelled).isEmpty();
     }
 
     @Test

@@ -93,6 +93,11 @@ final class Scancel extends SlurmCommand {
                 .ifPresent(name -> {
                     throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
                 });
+        // An unset variable must not leave the filters to select every job.
+        if (options.operands().stream()
+                .anyMatch(operand -> StepId.all(List.of(operand)).isEmpty())) {
+            throw CliException.usage("job: empty (expected: a job id)");
+        }
         List<StepId> named = StepId.all(options.operands());
         List<StepId> steps = named.stream().filter(StepId::isNumbered).toList();
         List<String> ids = named.stream()
