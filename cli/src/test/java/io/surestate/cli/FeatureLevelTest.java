@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.RaiseFeatureLevelRequest;
@@ -48,6 +49,18 @@ class FeatureLevelTest {
                 .containsSubsequence("s1", "0.9.0", "14", "s2", "0.8.0", "13", "s3", "unreachable");
         assertThat(run("cluster", "level", "-o", "json").out())
                 .contains("\"featureLevel\" : 13", "\"newestFeatureLevel\" : 14");
+    }
+
+    @Test
+    void theStatusWarnsOfALevelThatIsNotServedAndAsksForNothingElse() {
+        cluster.alsoInStatus = GetStatusResponse.newBuilder()
+                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(9))
+                .setRegions(2)
+                .build();
+
+        CommandRun status = run("status");
+        assertThat(status.code()).as(status.err()).isZero();
+        assertThat(status.out()).contains("at feature level 9, upgraded servers answer no client");
     }
 
     @Test

@@ -16,7 +16,9 @@ import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.output.OutputOption;
 import io.surestate.command.output.Resource;
 import io.surestate.command.output.Table;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Comparator;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,6 +60,15 @@ public final class FeatureLevel extends ClusterCommand {
         return ExitCode.DONE;
     }
 
+    /** Returns why the servers of this version answer no client at a level, where 0 is unknown. */
+    public static Optional<String> problem(int level) {
+        return level == 0 || level >= FeatureLevels.OLDEST_SERVED
+                ? Optional.empty()
+                : Optional.of("at feature level " + level
+                        + ", upgraded servers answer no client or agent (expected: at least "
+                        + FeatureLevels.OLDEST_SERVED + "; see docs/operate/upgrade.md)");
+    }
+
     private void raise(Session session) {
         RaiseFeatureLevelResponse reply = session.call(
                 ClusterGrpc.getRaiseFeatureLevelMethod(),
@@ -73,6 +84,7 @@ public final class FeatureLevel extends ClusterCommand {
                 session.call(ClusterGrpc.getListServersMethod(), ListServersRequest.getDefaultInstance());
         String level = reply.getFeatureLevel() == 0 ? "unknown" : Integer.toString(reply.getFeatureLevel());
         printer(output).one(Resource.of(level, reply), () -> table(level, reply));
+        problem(reply.getFeatureLevel()).ifPresent(problem -> context.err().println("ssctl: warning: " + problem));
     }
 
     private static String table(String level, ListServersResponse reply) {

@@ -50,7 +50,7 @@ public final class Status extends ClusterCommand {
             GetStatusResponse status =
                     session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
             print(status);
-            if (status.getRegions() > 0 && output.format() == OutputFormat.TABLE) {
+            if (status.getRegions() > 0 && levelProblem(status).isEmpty() && output.format() == OutputFormat.TABLE) {
                 context.out().print("\n" + RegionList.table(RegionList.read(session)));
             }
             return ExitCode.DONE;
@@ -117,7 +117,12 @@ public final class Status extends ClusterCommand {
                 .pair("Frozen:", frozen(status))
                 .row("Version:", status.getVersion())
                 .pair("Warning:", status.getInsecure() ? INSECURE : "")
+                .pair("Warning:", levelProblem(status))
                 .toString();
+    }
+
+    private static String levelProblem(GetStatusResponse status) {
+        return FeatureLevel.problem(status.getMeta().getFeatureLevel()).orElse("");
     }
 
     /** Describes the freeze; empty if there is none. */

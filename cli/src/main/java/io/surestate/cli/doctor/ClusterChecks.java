@@ -6,6 +6,9 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Server;
 import io.surestate.api.v1.ServerRole;
+import io.surestate.cli.cluster.FeatureLevel;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.node.AgentVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +80,12 @@ final class ClusterChecks {
                 .mapToInt(Server::getNewestFeatureLevel)
                 .min()
                 .orElse(0);
+        FeatureLevel.problem(level)
+                .ifPresent(problem -> problems.add(Finding.error(
+                        "versions",
+                        problem,
+                        "Upgrade all servers to " + AgentVersions.OLDEST_SERVED
+                                + " or newer, then: ssctl cluster level --raise")));
         if (versions.size() > 1) {
             problems.add(Finding.warning(
                     "versions",
@@ -84,7 +93,7 @@ final class ClusterChecks {
                             + names(seen.reachable().stream()
                                     .map(server -> server.getId() + " " + server.getVersion())),
                     "Finish the upgrade: docs/operate/upgrade.md"));
-        } else if (level > 0 && supported > level) {
+        } else if (level >= FeatureLevels.OLDEST_SERVED && supported > level) {
             problems.add(Finding.warning(
                     "versions",
                     "the feature level is " + level + ", and all servers support " + supported,

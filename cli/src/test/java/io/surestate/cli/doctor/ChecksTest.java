@@ -28,7 +28,7 @@ class ChecksTest {
             .mapToObj(i -> Server.newBuilder()
                     .setId("s" + i)
                     .setVersion("1")
-                    .setNewestFeatureLevel(8)
+                    .setNewestFeatureLevel(14)
                     .setRole(i == 0 ? ServerRole.SERVER_ROLE_LEADER : ServerRole.SERVER_ROLE_FOLLOWER))
             .toList();
     private final ServerDiagnostics.Builder healthy = ServerDiagnostics.newBuilder()
@@ -44,7 +44,7 @@ class ChecksTest {
     private final GetStatusResponse.Builder status = GetStatusResponse.newBuilder()
             .setLeaderId("s0")
             .setMeta(ClusterMeta.newBuilder()
-                    .setFeatureLevel(8)
+                    .setFeatureLevel(14)
                     .setHistoryLimits(HistoryLimits.newBuilder().setBytes(1)));
     private final NodeStatus.Builder node =
             NodeStatus.newBuilder().setState(NodeState.NODE_STATE_READY).setAgentVersion("1");
@@ -105,7 +105,8 @@ class ChecksTest {
                 fault("ERROR quorum", test -> test.servers.get(2).setRole(ServerRole.SERVER_ROLE_UNREACHABLE)),
                 fault("ERROR quorum", test -> test.servers.get(0).setRole(ServerRole.SERVER_ROLE_CANDIDATE)),
                 fault("WARNING versions", test -> test.servers.get(2).setVersion("2")),
-                fault("WARNING versions", test -> test.status.getMetaBuilder().setFeatureLevel(7)),
+                fault("WARNING versions", test -> test.status.getMetaBuilder().setFeatureLevel(13)),
+                fault("ERROR versions", test -> test.status.getMetaBuilder().setFeatureLevel(12)),
                 fault("WARNING versions", test -> test.node.setAgentVersion("0")),
                 fault("WARNING nodes", test -> test.node.setState(NodeState.NODE_STATE_LOST)),
                 fault("", test -> test.node.setState(NodeState.NODE_STATE_LOST).setFencedMillis(1)),

@@ -12,6 +12,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.node.AgentVersions;
 import java.util.Optional;
 
 /** Refuses clients and agents while the feature level is not served. Calls between servers, diagnoses and the raise go through. */
@@ -36,7 +37,8 @@ public record LevelGuard(Views views) implements ServerInterceptor {
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "feature level: " + meta.getFeatureLevel() + " (expected: at least "
                                 + FeatureLevels.OLDEST_SERVED
-                                + "; it rises by itself once all servers are upgraded, see ssctl cluster level)"));
+                                + "; upgrade all servers, or if all have " + AgentVersions.OLDEST_SERVED
+                                + " or newer, run ssctl cluster level --raise)"));
     }
 
     private static boolean isExempt(MethodDescriptor<?, ?> method) {
