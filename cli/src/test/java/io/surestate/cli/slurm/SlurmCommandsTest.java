@@ -152,6 +152,7 @@ class SlurmCommandsTest {
         "sstat,missing",
         "seff,one job id",
         "srun -n2,COMMAND",
+        "srun --pa x true,--pack-group",
         "srun --container-image=ubuntu.sif true,no file system image",
         "srun --container-image=a.sqsh --container-mounts=/a:/b:ro+fast true,flags such as ro",
         "srun --container-image=a.sqsh --container-mounts=/a:/b:size=1G true,only with the source tmpfs",

@@ -185,9 +185,8 @@ public final class OptionSyntax {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        List<String> usable = matches.stream()
-                .filter(match -> !match.isRefused())
-                .map(match -> "--" + match)
+        List<String> usable = byName.keySet().stream()
+                .filter(name -> name.startsWith(typed) && !byName.get(name).isRefused())
                 .toList();
         if (!usable.isEmpty()) {
             throw CliException.usage(where + typed + ": ambiguous (expected: " + String.join(", ", usable) + ")");
