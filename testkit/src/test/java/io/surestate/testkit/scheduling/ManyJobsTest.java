@@ -164,8 +164,8 @@ class ManyJobsTest {
         inFewEntries("slurm scancel " + id + "_[100-49999]");
         CommandOutput beyond = run("slurm scancel " + id + "_[50-99999]");
 
-        assertThat(beyond.code()).isEqualTo(1);
-        assertThat(beyond.err()).contains("Invalid job id specified: " + id + "_50000,", " and 49990 more");
+        assertThat(beyond.code()).isZero();
+        assertThat(beyond.err()).isEmpty();
         assertThat(lines("slurm squeue -h -r -u beyond -o %K")).hasSize(50);
         assertThat(lines("slurm sacct -nXP -j " + id + "_[47-52,70-74] -o JobID,State"))
                 .hasSize(11)
@@ -186,7 +186,8 @@ class ManyJobsTest {
                 .endsWith("ranges-sweep_99 cancelled");
 
         assertThat(lines("slurm squeue -h -u ranges -o %K")).containsExactly("0-4,99990-99999");
-        assertThat(run("slurm scancel " + id + "_[99990-100001]").err()).contains(id + "_100000," + id + "_100001");
+        assertThat(run("slurm scancel -v " + id + "_[99990-100001]").err())
+                .contains(id + "_100000: Invalid job id specified", id + "_100001: Invalid job id specified");
         assertThat(lines("slurm squeue -h -u ranges -o %K")).containsExactly("0-4");
     }
 
