@@ -154,7 +154,9 @@ class ManyJobsTest {
         assertThat(lines("slurm squeue -h -u deep -o %l")).hasSize(1_199).containsOnly("7:00");
 
         inFewEntries("slurm scancel -u deep -t PD");
-        assertThat(lines("slurm sacct -nXP -u deep -o State")).hasSize(1_200).containsOnly("CANCELLED");
+        assertThat(lines("slurm sacct -nXP -u deep -s CA -S now-1hour -E now+1minute -o State"))
+                .hasSize(1_200)
+                .containsOnly("CANCELLED");
     }
 
     @Test
