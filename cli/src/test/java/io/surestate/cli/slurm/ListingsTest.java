@@ -96,6 +96,7 @@ class ListingsTest {
     @CsvSource(delimiter = ';', textBlock = """
     sinfo -hN -o %n/%z/%s                                     ; node-a/2:4:1/1-infinite node-b/1:3:1/1-infinite
     sinfo -h -d -o %n                                         ; node-b
+    sinfo -h -p unknown                                       ; ''
     sinfo -h -r -o %n                                         ; node-a
     sinfo -h -d                                               ; a-long-pool-name up infinite 1 down node-b
     squeue -h -O UserID,ReqNodes,cpus-per-task,tres-per-job:30 ; 1001 n[1-2] 3 gres/gpu:a100:2

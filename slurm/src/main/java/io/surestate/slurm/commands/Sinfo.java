@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -192,16 +191,14 @@ final class Sinfo extends SlurmCommand {
                                         Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, facts, state))));
     }
 
-    /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */
     private static Stream<NodeLists.Entry> inPartitions(
             List<NodeLists.Entry> nodes, Partitions partitions, SlurmOptions options) {
         List<String> named = options.list(SinfoOption.PARTITION);
-        Predicate<NodeLists.Entry> isNamed =
-                entry -> partitions.namesOf(entry).stream().anyMatch(named::contains);
         boolean all = named.isEmpty()
-                || (named.contains(Partitions.ALL) && !partitions.classes().containsKey(Partitions.ALL))
-                || (!partitions.areClasses() && nodes.stream().noneMatch(isNamed));
-        return nodes.stream().flatMap(partitions::split).filter(entry -> all || isNamed.test(entry));
+                || (named.contains(Partitions.ALL) && !partitions.classes().containsKey(Partitions.ALL));
+        return nodes.stream()
+                .flatMap(partitions::split)
+                .filter(entry -> all || partitions.namesOf(entry).stream().anyMatch(named::contains));
     }
 
     /** Reads the states as alternatives, each of which is states joined by {@code &}. A state may be shortened. */

@@ -113,7 +113,7 @@ public final class JobColumns {
         return columns;
     }
 
-    /** Returns the job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
+    /** Returns the job's class, or its pools, or else the partition that its script named. */
     public static String partition(JobRecord row) {
         return String.join(",", JobFilters.partitions(row.job()));
     }
