@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,9 @@ import java.util.concurrent.CompletableFuture;
 public final class SecuredCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
     public static final int STREAMS = 8;
+
+    /** A command that waits for a job asks again after this time at the latest. */
+    private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
     public final String bootstrapToken = Tokens.generate();
     public final ClusterLayout layout;
@@ -165,7 +169,7 @@ public final class SecuredCluster implements AutoCloseable {
                 environment,
                 layout.directory(),
                 InstantSource.system(),
-                Caller.SELF::sleep,
+                length -> Caller.SELF.sleep(Collections.min(List.of(length, PAUSE_MAX))),
                 Thread::new,
                 false,
                 () -> false,
