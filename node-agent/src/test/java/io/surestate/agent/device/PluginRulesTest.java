@@ -9,13 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PluginRulesTest {
     @TempDir
@@ -50,14 +51,19 @@ class PluginRulesTest {
                         failed -> assertThat(failed.reason()).contains("devices[0].env", "(expected: "));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"task", "batch"})
-    void everyReleasedVariableIsReserved(String kind) throws IOException {
-        assertThat(Files.readAllLines(Path.of("../testkit/src/test/resources/released", kind + "-variables.txt")))
-                .isNotEmpty()
+    @Test
+    void everyVariableThatATaskGetsIsReserved() throws IOException {
+        String page = Files.readString(Path.of("../docs/reference/task-environment.md"));
+        String names = page.substring(page.indexOf("## Variables"), page.indexOf("## Device access"))
+                + "PATH HOME LANG SSCTL HYDRA_HOST_FILE OMPI_MCA_plm PRTE_MCA_plm CUDA_VISIBLE_DEVICES"
+                + " NVIDIA_VISIBLE_DEVICES ROCR_VISIBLE_DEVICES ASCEND_VISIBLE_DEVICES ASCEND_RT_VISIBLE_DEVICES";
+
+        assertThat(Pattern.compile("\\b[A-Z]{4}\\w*").matcher(names).results().map(MatchResult::group))
+                .hasSizeGreaterThan(60)
                 .allSatisfy(name -> assertThat(PluginRules.envProblem(Device.newBuilder()
                                 .addEnv(Label.newBuilder().setKey(name).setValue("x"))
                                 .build()))
+                        .as(name)
                         .isPresent());
     }
 
