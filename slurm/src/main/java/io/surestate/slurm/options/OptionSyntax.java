@@ -185,8 +185,10 @@ public final class OptionSyntax {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        List<String> usable = byName.keySet().stream()
-                .filter(name -> name.startsWith(typed) && !byName.get(name).isRefused())
+        List<String> usable = byName.entrySet().stream()
+                .filter(entry ->
+                        entry.getKey().startsWith(typed) && !entry.getValue().isRefused())
+                .map(Map.Entry::getKey)
                 .toList();
         if (!usable.isEmpty()) {
             throw CliException.usage(where + typed + ": ambiguous (expected: " + String.join(", ", usable) + ")");

@@ -35,7 +35,6 @@ public final class UsageReport {
 
     private final StateView view;
     private final AllocationUsages usages;
-    private final long nowMillis;
     private final long startMillis;
     private final long endMillis;
     private int allocationsRead;
@@ -44,7 +43,6 @@ public final class UsageReport {
     public UsageReport(StateView view, TelemetryCache telemetry, long nowMillis, long startMillis, long endMillis) {
         this.view = view;
         this.usages = new AllocationUsages(view, nowMillis, telemetry);
-        this.nowMillis = nowMillis;
         this.startMillis = startMillis;
         this.endMillis = endMillis == 0 ? nowMillis : endMillis;
     }
