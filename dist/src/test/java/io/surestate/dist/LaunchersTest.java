@@ -226,6 +226,8 @@ class LaunchersTest {
     @Test
     void exportedFunctionsSurviveASecondPassThroughTheLauncher() throws IOException {
         Files.copy(Shell.source().resolve("dist/src/main/lib/ssctl-srun.pl"), home.resolve("lib/ssctl-srun.pl"));
+        // The stand-in of the client finds no command service.
+        Files.writeString(home.resolve("lib/ssctl-step.pl"), "become_jvm();");
         Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_FUNCTIONS\" | base64 -d\n");
         String functions = "BASH_FUNC_a%%=() { x=1; " + "echo ~?>; ".repeat(20) + "\n}\0";
         Shell shell = new Shell(
