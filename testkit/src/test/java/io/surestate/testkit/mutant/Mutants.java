@@ -116,7 +116,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        68,
+                        187,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
