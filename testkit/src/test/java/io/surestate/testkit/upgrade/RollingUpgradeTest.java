@@ -42,7 +42,17 @@ class RollingUpgradeTest {
     @Test
     @Tag("safety")
     @Tag("upgrades")
-    void lastReleaseIsReplacedUnderLoadAndCanReturnUntilTheRaise() throws Exception {
+    void lastReleaseIsReplacedUnderLoad() throws Exception {
+        upgradeUnderLoad(false);
+    }
+
+    @Test
+    @Tag("upgrades")
+    void lastReleaseCanReturnUntilTheRaise() throws Exception {
+        upgradeUnderLoad(true);
+    }
+
+    private void upgradeUnderLoad(boolean returnsOnce) throws Exception {
         String released = Release.newest().classPath();
         ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(200);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
@@ -73,12 +83,15 @@ class RollingUpgradeTest {
                 replaceAgent(cluster, cluster::useOwnClassPath);
                 awaitJobOnAgent(api, "upgraded");
 
-                replaceAll(cluster, load, name -> cluster.useClassPath(name, released));
-                awaitJobOnAgent(api, "returned");
-                assertThat(api.status().getMeta().getFeatureLevel()).isEqualTo(FeatureLevels.OLDEST_SERVED);
-                Digests.awaitEqual(layout);
+                if (returnsOnce) {
+                    replaceAll(cluster, load, name -> cluster.useClassPath(name, released));
+                    awaitJobOnAgent(api, "returned");
+                    assertThat(api.status().getMeta().getFeatureLevel()).isEqualTo(FeatureLevels.OLDEST_SERVED);
+                    Digests.awaitEqual(layout);
 
-                replaceAll(cluster, load, cluster::useOwnClassPath);
+                    replaceAll(cluster, load, cluster::useOwnClassPath);
+                }
+
                 assertThat(raise(api)).isEqualTo(FeatureLevels.NEWEST);
                 load.awaitMore(100);
             }

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers at an old feature level, whose logs differ in length, are upgraded together. The last release writes those logs. */
 @ExtendWith(ReleasedAddressLock.class)
-@Tag("safety")
 @Tag("upgrades")
 class UnequalLogsTest {
     private static final Duration SOON = Duration.ofMinutes(2);
