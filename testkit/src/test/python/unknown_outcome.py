@@ -9,8 +9,7 @@ import surestate
 
 UNKNOWN = (503, {"code": "UNAVAILABLE", "retryable": True, "outcomeUnknown": True})
 FROM_A_PROXY = (504, None)
-FROM_RELEASE_0_2 = (500, {"code": "INTERNAL", "detail": "UNKNOWN", "retryable": False})
-DOUBTS = (UNKNOWN, FROM_A_PROXY, FROM_RELEASE_0_2)
+DOUBTS = (UNKNOWN, FROM_A_PROXY)
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -8,7 +8,6 @@ import threading
 import time
 from collections.abc import Iterator
 
-from .._errors import SurestateError
 from . import messages
 from ._proto import Message, grpc, message_class
 from ._server import Metadata, Server, refusal

@@ -232,14 +232,14 @@ class ConfigurationExportTest {
     }
 
     @Test
-    void aListHoldsOnlyTheKindsOfReleasedClientsUnlessItAsksForMore() throws Exception {
+    void aListHoldsEveryKindUnlessItNamesSome() throws Exception {
         ssctl("consumables set licenses/ansys 20");
 
-        assertThat(http("resources"))
-                .contains("\"settings\"")
-                .doesNotContain("consumable", "historylimits", "queuesettings");
+        assertThat(http("resources")).contains("\"settings\"", "consumable", "historylimits", "queuesettings");
         assertThat(http("resources?allKinds=true")).contains("consumable", "historylimits", "queuesettings");
-        assertThat(http("resources?kinds=consumable")).contains("licenses/ansys");
+        assertThat(http("resources?kinds=consumable"))
+                .contains("licenses/ansys")
+                .doesNotContain("historylimits");
         assertThat(http("resources/queuesettings/cluster")).contains("halfLife");
     }
 
