@@ -40,10 +40,12 @@ import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a container has beyond its image, with a real OCI runtime and this machine's own files as the image. */
+@Tag("slow")
 class ContainerRuntimeTest {
     private static final NodeSpec NODE = NodeSpec.newBuilder()
             .addDevices(Device.newBuilder().setOrdinal(0).setHardwareId("GPU-0").addFiles("/dev/vga_arbiter"))

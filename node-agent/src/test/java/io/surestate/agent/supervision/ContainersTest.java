@@ -47,12 +47,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks in containers of a real OCI runtime, on this machine's own files as the image. */
+@Tag("slow")
 class ContainersTest {
     private static final String RUNTIME = System.getProperty("surestate.runtime", "runc");
     private static final long MEBI = 1 << 20;

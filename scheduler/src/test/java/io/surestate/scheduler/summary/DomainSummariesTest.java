@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DomainSummariesTest {
@@ -125,6 +126,7 @@ class DomainSummariesTest {
         assertThat(counts(summary(cluster).getTotal())).isEqualTo(" 0=0+0+0+0, gang 2");
     }
 
+    @Tag("slow")
     @Property(tries = 60)
     void theLargestGangStartsAndOneMoreNodeDoesNot(@ForAll long seed) {
         for (DomainSummary domain : summary(randomCluster(seed)).getDomainsList()) {

@@ -60,6 +60,7 @@ class JobSearchTest {
         return history;
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void itFindsWhatAScanFinds(long seed) {

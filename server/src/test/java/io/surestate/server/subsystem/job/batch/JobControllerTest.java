@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,6 +216,7 @@ class JobControllerTest {
         assertThat(cluster.job("a").getStatus().getArray().getCancelled()).isEqualTo(10_000);
     }
 
+    @Tag("slow")
     @Property(tries = 40)
     void everyElementRunsOnceWithinTheLimitAndIsCounted(@ForAll long seed) {
         Random random = new Random(seed);
