@@ -184,12 +184,7 @@ class Client:
             "summary": summary,
         }
         query.update((name, value) for name, value in filters.items() if value)
-        while True:
-            page = self._transport.call("GET", "jobs", query)
-            yield from page["jobs"]
-            if "nextPageToken" not in page:
-                return
-            query["pageToken"] = page["nextPageToken"]
+        yield from self._transport.items("jobs", query)
 
     def logs(
         self, job: str | Job, *, group: str = "", index: int = 0, stderr: bool = False, follow: bool = False

@@ -42,12 +42,7 @@ class Holds:
     def list(self, *, owner: str = "", labels: Sequence[str] = ()) -> Iterator[Json]:
         """Yields the active holds and those of the last hour. `labels` has conditions such as "app=notebook"."""
         query: Json = {"tenant": self._tenant, "owner": owner, "labelSelector": labels}
-        while True:
-            page = self._transport.call("GET", "holds", query)
-            yield from page["holds"]
-            if "nextPageToken" not in page:
-                return
-            query["pageToken"] = page["nextPageToken"]
+        yield from self._transport.items("holds", query)
 
     def _change(self, method: str, hold: str | Json, verb: str, query: Json, request_id: str) -> Json:
         name, tenant = (hold, self._tenant) if isinstance(hold, str) else (hold["id"], hold["tenant"])

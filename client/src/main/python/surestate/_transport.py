@@ -12,6 +12,7 @@ from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from socket import SHUT_RDWR
 from socket import socket as Socket
+from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 from ._closable import Stop
@@ -98,6 +99,15 @@ class Transport:
                 "outcomeUnknown": sent and bool(request_id),
             }
             raise SurestateError(problem) from failure
+
+    def items(self, collection: str, query: Json) -> Iterator[Any]:
+        """Yields the items of a list, and fetches each page when it is needed."""
+        while True:
+            page = self.call("GET", collection, query)
+            yield from page[collection]
+            if "nextPageToken" not in page:
+                return
+            query = {**query, "pageToken": page["nextPageToken"]}
 
     def call(
         self,
