@@ -3,7 +3,7 @@ package io.surestate.cli.ledger;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Holds the options that select holds and allocations.  */
+/** Holds the options that select holds and allocations. */
 final class LeaseFilter {
     @Option(names = "--owner", paramLabel = "PRINCIPAL", description = "Only those of this principal.")
     private String owner = "";

@@ -20,7 +20,7 @@ import io.surestate.command.connect.Session;
 import java.util.List;
 import java.util.Optional;
 
-/** Cordons, drains or opens nodes, all in one commit.  */
+/** Cordons, drains or opens nodes, all in one commit. */
 public record CordonChange(boolean closes, boolean drain, String reason, long deadlineMillis) {
 
     public static CordonChange cordon(String reason) {

@@ -57,7 +57,7 @@ public final class ShownDomains {
         }
     }
 
-    /** There is none if  the caller may not read it. */
+    /** There is none if the caller may not read it. */
     public static Optional<TopologySummary> summary(Session session) {
         try {
             return Optional.of(

@@ -37,7 +37,7 @@ public final class SizeReports {
     }
 
     /**
-     * Returns the job's reports, or none if the leader  does not answer. A job without a uid is the result of a dry run.
+     * Returns the job's reports, or none if the leader does not answer. A job without a uid is the result of a dry run.
      */
     public static List<SizeReport> of(Session session, Job job) {
         GetJobSizesRequest.Builder request = GetJobSizesRequest.newBuilder().setTenant(job.getTenant());

@@ -40,7 +40,7 @@ public final class LiveUsages {
         return jobs;
     }
 
-    /** Returns what the job uses now, or empty if no task runs, or the leader  does not answer. */
+    /** Returns what the job uses now, or empty if no task runs, or the leader does not answer. */
     public static Optional<LiveJobUsage> of(Session session, GetJobResponse reply) {
         if (reply.getTasksList().stream().noneMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING)) {
             return Optional.empty();

@@ -24,7 +24,7 @@ public final class ShortNames {
         this.byPath = Map.copyOf(byPath);
     }
 
-    /** Restores the names from a server's reply, which gives the short name of each path.  */
+    /** Restores the names from a server's reply, which gives the short name of each path. */
     public static ShortNames ofPaths(Map<String, String> shortNames) {
         Map<String, String> byId = new TreeMap<>();
         Map<String, String> byPath = new TreeMap<>(shortNames);

@@ -58,7 +58,7 @@ final class TokenLookup {
         return logins.of(state.get(), token, host);
     }
 
-    /** Adds what the access policy lets a member see.  */
+    /** Adds what the access policy lets a member see. */
     Identity withPolicy(Identity caller) {
         if (!new Visibility(caller).isMember()) {
             return caller;

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the webhooks and sends the mails of the deliveries in the {@link Outbox}, at least once each.  Thread-safe.
+ * Calls the webhooks and sends the mails of the deliveries in the {@link Outbox}, at least once each. Thread-safe.
  */
 final class WebhookController implements Controller {
     static final int ATTEMPTS_MAX = 8;
