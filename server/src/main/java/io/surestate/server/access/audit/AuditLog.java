@@ -31,12 +31,15 @@ public final class AuditLog {
     private final LongSupplier wallMillis;
     private final Map<Category, Sink> sinks = new EnumMap<>(Category.class);
 
+    private final PrincipalShares workloadShares;
+
     private record Sink(AuditFiles files, BlockingQueue<AuditRecord> queue, AtomicLong lost, AtomicBoolean failing) {}
 
     /** Creates no file before the first record. */
     public AuditLog(Path directory, long bytesMax, String serverId, LongSupplier wallMillis) {
         this.serverId = serverId;
         this.wallMillis = wallMillis;
+        this.workloadShares = new PrincipalShares(bytesMax / 100 * Category.WORKLOAD.percent);
         for (Category category : Category.values()) {
             AuditFiles files = new AuditFiles(
                     directory.resolve(category.name().toLowerCase(Locale.ROOT)), bytesMax / 100 * category.percent);
@@ -47,8 +50,10 @@ public final class AuditLog {
     }
 
     void add(Category category, AuditRecord.Builder record) {
-        Sink sink = Objects.requireNonNull(sinks.get(category));
-        if (!sink.queue().offer(stamped(record))) {
+        AuditRecord stamped = stamped(record);
+        boolean busy = category == Category.WORKLOAD && !workloadShares.admit(stamped);
+        Sink sink = Objects.requireNonNull(sinks.get(busy ? Category.BUSY : category));
+        if (!sink.queue().offer(stamped)) {
             sink.lost().incrementAndGet();
         }
     }

@@ -87,7 +87,7 @@ public final class CallAudit {
         if (admitted
                 && code != ErrorCode.ERROR_CODE_UNAUTHENTICATED
                 && code != ErrorCode.ERROR_CODE_PERMISSION_DENIED) {
-            allowed(code);
+            allowed(code, !error.getOutcomeUnknown());
             return;
         }
         recorded = true;
@@ -109,12 +109,16 @@ public final class CallAudit {
         return permission == Permission.EXEC && caller.getMethod() == AuthMethod.AUTH_METHOD_JOB;
     }
 
-    private synchronized void allowed(ErrorCode result) {
+    private void allowed(ErrorCode result) {
+        allowed(result, false);
+    }
+
+    private synchronized void allowed(ErrorCode result, boolean failed) {
         // Acknowledgements belong to a stream that has its record, and are frequent.
         boolean acknowledges = request instanceof ReadOutputRequest read && read.getAcknowledge();
         if (!recorded && !recordedElsewhere && !acknowledges) {
             Category.of(permission, caller.getRole())
-                    .map(category -> isExecOfJob() ? Category.STEPS : category)
+                    .map(category -> isExecOfJob() ? Category.STEPS : failed ? Category.FAILED : category)
                     .ifPresent(category ->
                             log.add(category, describe().setAllowed(true).setError(result)));
         }

@@ -12,7 +12,11 @@ enum Category {
     ADMINISTRATION(10),
     /** Jobs make these Execs with their own tokens, one for each node of a step. */
     STEPS(5),
-    WORKLOAD(65);
+    /** These calls were permitted, but changed nothing because they were invalid or impossible. */
+    FAILED(5),
+    WORKLOAD(40),
+    /** A principal's records of workloads come here once it has used its part of that category. */
+    BUSY(20);
 
     final int percent;
 

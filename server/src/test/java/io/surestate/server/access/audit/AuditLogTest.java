@@ -79,6 +79,35 @@ class AuditLogTest {
     }
 
     @Test
+    void failedCallsDisplaceNoChangeEvenOfTheSameUser() {
+        AuditLog log = open();
+        log.add(Category.WORKLOAD, by("bob", "change"));
+        for (int i = 1; i < AuditLog.QUEUED_MAX / 2; i++) {
+            CallAudit call = new CallAudit(log, Permission.CANCEL, "CancelJob", "a long source ".repeat(10), "");
+            call.identified(Identity.newBuilder().setPrincipal("bob").build(), false);
+            call.admitted();
+            call.failed(Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "").detail());
+        }
+        log.add(Category.WORKLOAD, by("bob", "later"));
+        log.flush();
+
+        assertThat(search(log, "bob")).extracting(AuditRecord::getTarget).containsSequence("change", "later");
+    }
+
+    @Test
+    void aBusyUserDisplacesNoRecordOfAnother() {
+        AuditLog log = open();
+        log.add(Category.WORKLOAD, by("alice", "before"));
+        for (int i = 1; i < AuditLog.QUEUED_MAX / 2; i++) {
+            log.add(Category.WORKLOAD, by("bob", "a long target ".repeat(10) + i));
+        }
+        log.add(Category.WORKLOAD, by("alice", "after"));
+
+        assertThat(search(log, "alice")).extracting(AuditRecord::getTarget).containsExactly("before", "after");
+        assertThat(search(log, "bob").getLast().getTarget()).endsWith(" 9999");
+    }
+
+    @Test
     void aTornRecordHidesNothingBeforeOrAfterIt() throws IOException {
         AuditLog log = open();
         log.add(Category.WORKLOAD, by("alice", "before"));
