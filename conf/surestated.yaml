@@ -26,6 +26,9 @@ auth:
   # SHA-256 of the first admin token, the same on all servers.
   bootstrapTokenSha256: ""
 
+# Encrypts secrets, and the scripts and variables of jobs. The same on all servers (docs/operate/tls.md).
+secretKeyFile: secrets.key
+
 # Set to true after the first start, so that a lost data directory is never bootstrapped again.
 initialized: false
 

@@ -245,7 +245,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: The scheduler leaves out jobs because a pass failed on them
+              summary: The scheduler leaves out jobs because a pass failed on them or their key is missing
               runbook_url: docs/operate/runbook.md#surestatejobssetaside
   - interval: 1m
     input_series:

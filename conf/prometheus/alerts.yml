@@ -81,7 +81,7 @@ groups:
         expr: max(surestate_scheduler_jobs_set_aside) > 0
         labels: {severity: warning}
         annotations:
-          summary: The scheduler leaves out jobs because a pass failed on them
+          summary: The scheduler leaves out jobs because a pass failed on them or their key is missing
           runbook_url: docs/operate/runbook.md#surestatejobssetaside
       - alert: SurestatePlannerFailed
         expr: sum by (instance, planner) (increase(surestate_planner_failures_total[15m])) > 0

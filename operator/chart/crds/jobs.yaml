@@ -302,6 +302,7 @@ spec:
                       name: {type: string}
                       path: {type: string}
                       version: {type: string}
+                withheld: {description: "Written by the server if it leaves out the group's script, arguments and variables, which only the owner and admins get. Such a group cannot be submitted. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 tenant: {description: "Tenant that owns the job; a tenant in the request header takes precedence. Default: `default`.", type: string}
                 uid: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 principal: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
@@ -563,6 +564,7 @@ spec:
                             name: {type: string}
                             path: {type: string}
                             version: {type: string}
+                      withheld: {description: "Written by the server if it leaves out the group's script, arguments and variables, which only the owner and admins get. Such a group cannot be submitted. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 retry:
                   description: "What happens when a task fails. Default: no retry."
                   type: object

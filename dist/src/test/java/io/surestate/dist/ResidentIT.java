@@ -81,13 +81,21 @@ class ResidentIT {
                 printf '#!/bin/sh\ntrue\n' >job.sh; sbatch --parsable --hold job.sh 2>&1 >../id
                 """.replace("\ntrue\n", "\\ntrue\\n");
         String show =
-                "scontrol show job $(cat id) | grep -E 'Command|WorkDir'; ssctl job get $(cat id) -o json | grep -E 'PERL|GREETING|_module|MASK|NOFILE|LC_ALL'";
+                "scontrol show job $(cat id) | grep -E 'Command|WorkDir'; ssctl job get $(cat id) -o json | grep -E 'PERL|MY_TOKEN|GREETING|_module|MASK|NOFILE|LC_ALL'";
 
         Shell.Result resident = served(submit);
         String spec = served(show).output();
 
-        assertThat(resident.output()).contains("likely secrets", "MY_TOKEN");
-        assertThat(spec).contains("my work/job.sh", "0027", "NOFILE:200", "BASH_FUNC_module", "gr\\u00FCn", "PERL5OPT");
+        assertThat(resident.output()).isEmpty();
+        assertThat(spec)
+                .contains(
+                        "my work/job.sh",
+                        "0027",
+                        "NOFILE:200",
+                        "BASH_FUNC_module",
+                        "gr\\u00FCn",
+                        "PERL5OPT",
+                        "MY_TOKEN");
         assertThat(run("export SSCTL_RESIDENT=0\n" + submit)).isEqualTo(resident);
         assertThat(served(show).output()).isEqualTo(spec);
     }

@@ -22,6 +22,25 @@ public final class JobFilters {
     public static final List<String> LISTED_VARIABLES =
             List.of(PARTITION_VARIABLE, SubmitterIds.VARIABLE, "SLURM_HET_SIZE", "SLURM_JOB_NAME");
 
+    /** These variables only repeat what a job of sbatch requests. They are not sealed, since apply and other people's lists read them. */
+    public static final Set<String> PUBLIC_VARIABLES = Set.of(
+            PARTITION_VARIABLE,
+            SubmitterIds.VARIABLE,
+            StepProtocol.SRUN_JOB_VARIABLE,
+            "SLURM_CPUS_PER_GPU",
+            "SLURM_CPUS_PER_TASK",
+            "SLURM_GPU_BIND",
+            "SLURM_GPUS",
+            "SLURM_GPUS_PER_TASK",
+            "SLURM_HET_SIZE",
+            "SLURM_JOB_NAME",
+            "SLURM_JOB_QOS",
+            "SLURM_MEM_PER_CPU",
+            "SLURM_MEM_PER_GPU",
+            "SLURM_MEM_PER_NODE",
+            "SLURM_NTASKS_PER_NODE",
+            "SLURM_SUBMIT_HOST");
+
     private JobFilters() {}
 
     /** Returns the test for all fields but {@code nodes}, which needs the job's tasks. The label selector must be valid. */

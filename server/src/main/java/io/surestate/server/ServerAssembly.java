@@ -8,6 +8,7 @@ import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.access.oidc.OidcIssuer;
+import io.surestate.server.access.privacy.SealedReplies;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
@@ -155,7 +156,11 @@ public final class ServerAssembly implements AutoCloseable {
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
 
-        JobSubmissions submissions = new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit);
+        SecretSubsystem secrets =
+                new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile()));
+        core.scheduling().setMissingKey(secrets.seals()::missingKey);
+        JobSubmissions submissions =
+                new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit, secrets.seals());
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         RemoteJobs remote = new RemoteJobs(regions);
@@ -164,8 +169,6 @@ public final class ServerAssembly implements AutoCloseable {
                 new WebhookSubsystem(server, new Destinations(config.webhooks(), Optional.ofNullable(config.mail())));
         StallSubsystem stalls = new StallSubsystem(server, core.agents().telemetry());
         PowerSubsystem power = new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits());
-        SecretSubsystem secrets =
-                new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile()));
         StagingSubsystem staging = new StagingSubsystem(server, nodes.outputs(), config.dataDir());
         subsystems = List.of(
                 new JobSubsystem(
@@ -207,7 +210,7 @@ public final class ServerAssembly implements AutoCloseable {
                                 server.controllers().clock()),
                         tls.isPresent(),
                         core::addApplyListener),
-                new ResourceSubsystem(server, this::problem, this::conflict),
+                new ResourceSubsystem(server, this::problem, this::conflict, secrets.seals()),
                 secrets,
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
@@ -233,7 +236,15 @@ public final class ServerAssembly implements AutoCloseable {
                     samples.add(Metric.PLANNER_FAILURES, (double) planner.failures(), planner.name());
                 }));
         meters.collect(samples -> TlsMetrics.sampleAuthorityFiles(authorityFiles(config), samples));
-        buildTransport = () -> new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
+        buildTransport = () -> new TransportAssembly(
+                config,
+                tls,
+                server,
+                replication,
+                access,
+                new SealedReplies(secrets.seals()::open),
+                monitoring,
+                subsystems);
         if (first != FirstStart.REFUSED) {
             // A port that is taken must stop a first start before it uses the data directory.
             var _ = transport();

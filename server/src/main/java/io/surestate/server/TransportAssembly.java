@@ -11,6 +11,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.access.oidc.OidcIssuer;
+import io.surestate.server.access.privacy.SealedReplies;
 import io.surestate.server.api.LeaderHeader;
 import io.surestate.server.api.LevelGuard;
 import io.surestate.server.api.RestoreGuard;
@@ -54,6 +55,7 @@ final class TransportAssembly implements AutoCloseable {
             ServerContext server,
             ReplicationAssembly replication,
             AccessAssembly access,
+            SealedReplies sealedReplies,
             MonitoringSubsystem monitoring,
             List<Subsystem> subsystems) {
         this.config = config;
@@ -64,6 +66,7 @@ final class TransportAssembly implements AutoCloseable {
         // The last interceptor runs first. Access control needs parsed requests for the audit log.
         Function<BindableService, ServerServiceDefinition> intercepted = service -> ServerInterceptors.intercept(
                 service,
+                sealedReplies,
                 CallOwner.recorder(),
                 new LeaderHeader(server.api().leader()),
                 new RestoreGuard(server.controllers().views()),

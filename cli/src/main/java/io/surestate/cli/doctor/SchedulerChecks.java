@@ -27,8 +27,10 @@ final class SchedulerChecks {
         if (counted.getJobsSetAside() > 0) {
             problems.add(Finding.warning(
                     CHECK,
-                    "jobs that are set aside because a pass failed on them: " + counted.getJobsSetAside(),
-                    "The log of " + leader + " names them. Report the bug with ssctl doctor --bundle FILE."));
+                    "jobs that are set aside because a pass failed on them or their key is missing: "
+                            + counted.getJobsSetAside(),
+                    "ssctl job explain names a missing key, and the log of " + leader
+                            + " a failed pass. Report that bug with ssctl doctor --bundle FILE."));
         }
         if (counted.getRunningPassMicros() > SLOW_PASS_MICROS) {
             problems.add(Finding.warning(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 
 /** Finishes the rotation of the key ({@code ssctl secret reencrypt}). */
 @Command(
-        description = "Encrypt the secrets of all tenants with the first key of the servers' secretKeyFile.",
+        description = "Make all secrets and jobs readable with the first key of the servers' secretKeyFile alone.",
         footer = {"", "Example:", "  ssctl secret reencrypt"})
 public final class SecretReencrypt extends ClusterCommand {
     public SecretReencrypt(CliContext context, Connection connection) {

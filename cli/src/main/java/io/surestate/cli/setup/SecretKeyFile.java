@@ -23,7 +23,7 @@ public final class SecretKeyFile {
             RANDOM.nextBytes(key);
             PrivateFiles.write(
                     file,
-                    "# The first key encrypts secrets, and all decrypt. See docs/operate/tls.md.\n"
+                    "# The first key encrypts jobs and secrets, and all decrypt. See docs/operate/tls.md.\n"
                             + Base64.getEncoder().encodeToString(key) + "\n");
         }
         return file;

@@ -206,7 +206,7 @@ public final class ClusterQueue {
     }
 
     /** Returns a queue without state or jobs that knows what this one has learned, and leaves these jobs alone. */
-    ClusterQueue emptied(SetAsideJobs setAside) {
+    public ClusterQueue emptied(SetAsideJobs setAside) {
         return new ClusterQueue(options, history, tracker.idlePast(timestamp()), recurringJobs(), setAside);
     }
 

@@ -34,15 +34,25 @@ public record JobKind(String tenant, long fingerprint) {
             return named(job.getTenant(), "");
         }
         TaskGroup first = job.getSpec().getGroups(0);
-        long hash = addWithoutDigits(FNV_OFFSET, upTo(first.getImage(), '@'));
-        List<String> words = value(job.getSpec().getAnnotationsList(), SLURM_NAME)
-                .filter(name -> !NO_NAME.contains(name))
-                .map(name -> List.of(upTo(name, '(')))
-                .orElseGet(() -> program(first.getCommandList()));
+        return new JobKind(
+                job.getTenant(),
+                value(job.getSpec().getAnnotationsList(), SLURM_NAME)
+                        .filter(name -> !NO_NAME.contains(name))
+                        .map(name -> fingerprint(first, List.of(upTo(name, '('))))
+                        .orElseGet(() -> fingerprintOfCommand(first)));
+    }
+
+    /** A sealed group keeps this value, since its command cannot be read. */
+    public static long fingerprintOfCommand(TaskGroup group) {
+        return group.hasSealed() ? group.getSealed().getKind() : fingerprint(group, program(group.getCommandList()));
+    }
+
+    private static long fingerprint(TaskGroup group, List<String> words) {
+        long hash = addWithoutDigits(FNV_OFFSET, upTo(group.getImage(), '@'));
         for (String word : words) {
             hash = addWithoutDigits(hash, word);
         }
-        return new JobKind(job.getTenant(), hash);
+        return hash;
     }
 
     /** Returns whether sbatch or srun submitted the job. */

@@ -198,6 +198,14 @@ public final class Authorizer {
         }
     }
 
+    /** Returns whether the caller gets the scripts, arguments and variables of a job or service that belongs to this principal. */
+    public static boolean mayUnseal(Identity caller, String owner, boolean trusted) {
+        boolean runsJobs = isLogin(caller) || Permission.JOBS.roles().contains(caller.getRole());
+        boolean untrustedHost = trusted && caller.getHost().startsWith(NODE_PREFIX);
+        return caller.getRole() == Role.ROLE_ADMIN
+                || (runsJobs && !untrustedHost && new Visibility(caller).owns(owner));
+    }
+
     /** Why the caller must not change this job or read its output, although it may see it. */
     public static Optional<Refused> memberRefusal(Job job) {
         return Visibility.current().hasAccessTo(job.getPrincipal()) ? Optional.empty() : Optional.of(notOwner(job));

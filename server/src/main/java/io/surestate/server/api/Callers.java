@@ -39,6 +39,11 @@ public final class Callers {
         return Objects.requireNonNull(CURRENT.get(), "no caller in this context");
     }
 
+    /** Returns the caller, or one without a role in a call that needs no credential, such as an anonymous health check. */
+    public static Identity currentOrNobody() {
+        return Objects.requireNonNullElse(CURRENT.get(), Identity.getDefaultInstance());
+    }
+
     /** Returns the principal to charge for work, or the empty string for the server's own work. It grants no access. */
     public static String charged() {
         Identity caller = CURRENT.get();

@@ -26,6 +26,7 @@ public record JobSummary(Set<String> variables) implements UnaryOperator<Job> {
     private TaskGroup of(TaskGroup group) {
 
         TaskGroup.Builder summary = group.toBuilder()
+                .clearSealed()
                 .clearInitContainers()
                 .clearEnv()
                 .clearCommand()

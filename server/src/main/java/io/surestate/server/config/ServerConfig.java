@@ -54,8 +54,9 @@ import org.jspecify.annotations.Nullable;
  * @param tls Certificates that encrypt all three ports. Relative paths start at this file's directory; changed files are
  *     reloaded. Default: no encryption.
  * @param auth Authentication and roles; needs {@code tls}. Default: every caller may do everything.
- * @param secretKeyFile File with the keys that encrypt secrets, the same on all servers and outside {@code dataDir}. A
- *     relative path starts at this file's directory; a changed file is reloaded. Default: none, so no secrets.
+ * @param secretKeyFile File with the keys that encrypt secrets, scripts and variables, the same on all servers and
+ *     outside {@code dataDir}. A relative path starts at this file's directory; a changed file is reloaded. Default:
+ *     none, so there are no secrets and jobs are stored unencrypted; {@code ssctl cluster init} sets it.
  * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
  * @param poolProviders Providers that node pools can name, the same on all servers. Default: none.
  * @param webhooks Where notifications of jobs may go.

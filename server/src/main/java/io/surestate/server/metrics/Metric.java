@@ -81,7 +81,9 @@ public enum Metric {
             "scheduler_passes_cut_short_total",
             "Passes that a deadline or a budget of searches ended early"),
     SCHEDULER_JOBS_SET_ASIDE(
-            Type.GAUGE, "scheduler_jobs_set_aside", "Jobs that the scheduler leaves out because a pass failed on them"),
+            Type.GAUGE,
+            "scheduler_jobs_set_aside",
+            "Jobs that the scheduler leaves out because a pass failed on them or their key is missing"),
     SCHEDULER_STARTS(
             Type.COUNTER,
             "scheduler_starts_total",

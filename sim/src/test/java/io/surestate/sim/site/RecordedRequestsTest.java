@@ -37,6 +37,6 @@ class RecordedRequestsTest {
                 "command env trusted sizing job_class stated_extent",
                 "working_dir image network mounts user submit_dir output error append_output image_entrypoint"
                         + " image_working_dir empty_dirs leader image_pull_secrets secrets init_containers"
-                        + " prefer_image_env upload inputs data_sets keep_first_task attached");
+                        + " prefer_image_env upload inputs data_sets keep_first_task attached sealed withheld");
     }
 }

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
-import io.surestate.api.Tokens;
-import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
@@ -15,17 +13,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Chooses the submitter's variables that are stored in a job, where everyone who can read the job sees them. */
+/** Chooses the submitter's variables that a job gets: all but those that its node sets, and those of another job. */
 public final class ExportedEnvironment {
-    /** This matches what describes the submitter's session, account or connection to the cluster. */
+    /** This matches what the node or the job's shell sets, and the submitter's connection to the cluster. */
     private static final Pattern LOCAL = Pattern.compile(
-            "(SURESTATE|SSCTL|SLURMD|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
+            "(SURESTATE|SSCTL|SLURMD)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|(CUDA|NVIDIA|ROCR|HIP|ASCEND|ASCEND_RT)_VISIBLE_DEVICES");
+
     /** This matches what describes a job or step, and so must not reach another job. */
     private static final Pattern OF_SLURM_JOB = Pattern.compile(
             "SLURM_((JOB|STEP|ARRAY|SUBMIT|TOPOLOGY|SRUN|SURESTATE|HET|LAUNCH)_.*|.*_HET_GROUP_.*|JOBID|STEPID|PROCID|LOCALID|NODEID|GTIDS|NODELIST|NNODES|NPROCS|NTASKS.*|TASKS_PER_NODE|TASK_PID|[CG]PUS.*|GPU_BIND|MEM_PER_.*|RESTART_COUNT|CLUSTER_NAME|UMASK|CONF|JWT)");
@@ -36,9 +34,6 @@ public final class ExportedEnvironment {
 
     private static final String RANK_TABLE_OF_PARENT_JOB = "/.surestate/hccl.json";
 
-    private static final Pattern SECRET_NAME =
-            Pattern.compile("(?i).*(TOKEN|PASSWORD|PASSWD|PASSPHRASE|_PASS|_PWD|_PAT|_JWT|_KEY|APIKEY|SECRET)");
-    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/\\s:@]*+:[^/\\s@]++@");
     private static final Pattern BASH_FUNCTION = Pattern.compile("BASH_FUNC_(\\w+)(?:%%|\\(\\))");
 
     private static final Pattern EXPORT_ITEM = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|[^,\"']++|[\"'])++");
@@ -51,52 +46,35 @@ public final class ExportedEnvironment {
      * @param export has the items of {@code --export}; an empty list means ALL
      */
     static Map<String, String> of(List<String> export, Submitter submitter) {
-        return choose(export, submitter, false);
-    }
-
-    private static Map<String, String> choose(List<String> export, Submitter submitter, boolean withSecrets) {
         Map<String, String> chosen = new TreeMap<>();
-        Set<String> withheld = new TreeSet<>();
-        boolean inJob = submitter.environment().containsKey("SURESTATE_JOB_UID");
+        Map<String, String> own = withFunctions(submitter.environment());
+        boolean inJob = own.containsKey("SURESTATE_JOB_UID");
         if (exportsAll(export)) {
-            withFunctions(submitter.environment()).forEach((name, value) -> {
-                String stored = storedName(name);
-                if (LOCAL.matcher(name).matches()
+            own.forEach((name, value) -> {
+                boolean leftOut = LOCAL.matcher(name).matches()
                         || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
-                        || Names.envNameProblem("", stored).isPresent()
-                        || ClusterTokens.occurIn(value, submitter)) {
-                    return;
-                }
-                if (!withSecrets
-                        && (SECRET_NAME.matcher(name).matches()
-                                || URL_WITH_PASSWORD.matcher(value).find()
-                                || !Tokens.redact(value).equals(value))) {
-                    withheld.add(name);
-                } else {
-                    chosen.put(stored, value);
+                        || Names.envNameProblem("", storedName(name)).isPresent();
+                if (!leftOut) {
+                    chosen.put(storedName(name), value);
                 }
             });
         }
-        named(export, withFunctions(submitter.environment()))
-                .forEach((name, value) ->
-                        chosen.put(storedName(name), ClusterTokens.checked("--export", name, value, submitter)));
-        withheld.removeIf(name -> chosen.containsKey(storedName(name)));
-        if (!withheld.isEmpty()) {
-            submitter.warn(
-                    "likely secrets were not exported, because everyone who can read the job would see them; to export them, use sbatch --export=ALL,"
-                            + String.join(",", withheld));
-        }
+        named(export, own).forEach((name, value) -> chosen.put(storedName(name), value));
         return chosen;
     }
 
-    /**
-     * Returns the variables that {@code srun --jobid} takes into a job. They are not stored, so the caller's own job gets likely
-     * secrets too.
-     */
+    /** Returns the variables that {@code srun --jobid} takes into a job. The owner of another job gets only those that the caller names. */
     public static Map<String, String> forStep(SlurmOptions options, Submitter submitter, boolean ownJob) {
-        return choose(items(options), submitter, ownJob);
+        List<String> export = items(options);
+        return of(
+                ownJob
+                        ? export
+                        : Stream.concat(Stream.of("NONE"), export.stream())
+                                .filter(item -> !item.equalsIgnoreCase("ALL"))
+                                .toList(),
+                submitter);
     }
 
     /** The agent's programs restore the names that a job cannot store, such as that of the function {@code module}. */

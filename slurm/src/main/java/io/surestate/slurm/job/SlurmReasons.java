@@ -56,7 +56,7 @@ final class SlurmReasons {
             case WAIT_CODE_IMEX_CHANNEL -> NODES + "No free IMEX channel";
             case WAIT_CODE_NODE_POOL -> NODES + "Pool " + wait.getSubject() + " cannot grow";
             case WAIT_CODE_INFEASIBLE -> "BadConstraints";
-            case WAIT_CODE_SCHEDULER_ERROR -> "SystemFailure";
+            case WAIT_CODE_SCHEDULER_ERROR, WAIT_CODE_KEY_MISSING -> "SystemFailure";
             case WAIT_CODE_QUEUED,
                     WAIT_CODE_TASKS_STARTING,
                     WAIT_CODE_GROWTH,

@@ -285,27 +285,28 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "/d",
                 "SSCTL_TOKEN",
                 "hidden-1",
-                "COPY",
-                "Bearer hidden-1",
+                "SORT_KEY",
+                "name",
                 "SSCTL_KEY",
                 "/hidden",
-                "OTHER",
-                "sst_" + "ab".repeat(32),
+                "SSH_PORT",
+                "22",
                 "HF_TOKEN",
-                "hidden-2",
+                "hf_2",
                 "DB",
-                "pg://me:hidden@db",
+                "pg://me:pw@db",
                 "SLURM_JOB_ID",
                 "hidden"));
 
         JobSpec spec = translate("");
 
-        assertThat(variables(spec)).containsEntry("DATA", "/d");
-        assertThat(spec.toString()).doesNotContain("hidden", "sst_");
-        assertThat(warnings).singleElement().asString().endsWith("--export=ALL,DB,HF_TOKEN");
-        assertThat(variables(translate("", "--export=ALL,HF_TOKEN,A=b"))).containsKeys("DATA", "HF_TOKEN", "A");
+        assertThat(variables(spec))
+                .containsAllEntriesOf(Map.of(
+                        "DATA", "/d", "SORT_KEY", "name", "SSH_PORT", "22", "HF_TOKEN", "hf_2", "DB", "pg://me:pw@db"));
+        assertThat(spec.toString()).doesNotContain("hidden");
+        assertThat(warnings).isEmpty();
+        assertThat(variables(translate("", "--export=ALL,A=b"))).containsKeys("DATA", "HF_TOKEN", "A");
         assertThat(variables(translate("", "--export=NONE"))).doesNotContainKey("DATA");
-        assertThatThrownBy(() -> translate("", "--export=SSCTL_TOKEN")).hasMessageContaining("no Surestate token");
     }
 
     @Test

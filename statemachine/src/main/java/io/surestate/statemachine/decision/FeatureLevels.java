@@ -346,6 +346,9 @@ public final class FeatureLevels {
     /** A job can wait for its owner's earlier jobs of the same name. */
     public static final int SINGLETONS = 14;
 
+    /** Jobs and services are stored with their commands and variables encrypted. */
+    public static final int SEALED_JOBS = 14;
+
     /** A put can expect the values of objects that have no revision. */
     public static final int EXPECTED_VALUES = 14;
 

@@ -20,6 +20,9 @@ public final class SecretKind extends ResourceKind<Secret> {
     /** No name of a tenant or secret contains it. */
     private static final char SEPARATOR = '_';
 
+    /** The servers keep their own secrets under this name, which no tenant can have. */
+    public static final String CLUSTER = "(cluster)";
+
     SecretKind() {
         super(ConfigResource.KindCase.SECRET, Secret.class, Secret.parser(), Secret::getId, SecretLimits.SECRETS_MAX);
     }
@@ -27,6 +30,10 @@ public final class SecretKind extends ResourceKind<Secret> {
     /** The key of a secret. Without an owner, the tenant shares it. */
     public static String id(String tenant, String name, String owner) {
         return tenant + SEPARATOR + name + (owner.isEmpty() ? "" : SEPARATOR + owner);
+    }
+
+    public static boolean isOfCluster(Secret secret) {
+        return secret.getTenant().equals(CLUSTER);
     }
 
     /** The secret that this job gets under a name: that of its owner, or else the shared one. */
@@ -52,7 +59,7 @@ public final class SecretKind extends ResourceKind<Secret> {
 
     @Override
     public Optional<Secret> visible(ClusterState state, Secret object, String tenant) {
-        return tenant.isEmpty() || object.getTenant().equals(tenant)
+        return !isOfCluster(object) && (tenant.isEmpty() || object.getTenant().equals(tenant))
                 ? Optional.of(object.toBuilder().clearCiphertext().build())
                 : Optional.empty();
     }

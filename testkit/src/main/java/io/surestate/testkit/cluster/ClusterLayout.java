@@ -4,6 +4,7 @@ import io.surestate.api.HostPort;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.cli.local.FreePorts;
+import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
@@ -15,6 +16,8 @@ import io.surestate.server.subsystem.submithook.SubmitHookConfig;
 import io.surestate.server.subsystem.webhook.MailConfig;
 import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.tls.TlsFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +94,15 @@ public record ClusterLayout(
                     "s" + (i + 1), address + ":" + ports.get(3 * i), address + ":" + ports.get(3 * i + 1)));
             http.add("127.0.0.1:" + ports.get(3 * i + 2));
         }
-        return new ClusterLayout(directory, servers, http, Timing.SHORT, 100_000, "4Mi");
+        ClusterLayout layout = new ClusterLayout(directory, servers, http, Timing.SHORT, 100_000, "4Mi");
+        // As with ssctl cluster init, the cluster has a key, and so seals its jobs.
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        SecretKeyFile.create(layout.secretKeyFile());
+        return layout;
     }
 
     /** Snapshots often and keeps a short log, so that a server that was away must install a snapshot. */

@@ -9,7 +9,6 @@ import io.surestate.api.v1.FailureOutput;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobEventsRequest;
-import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
@@ -54,7 +53,6 @@ class FailureOutputTest {
         root = directory;
         ClusterLayout layout = ClusterLayout.of(root, 1).secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         Files.createDirectory(root.resolve("checkpoints"));
-        SecretKeyFile.create(layout.secretKeyFile());
         cluster = ProcessCluster.withEmbeddedServers(layout);
         api = Api.of(layout);
         alice = as("CN=alice,OU=default,O=user");

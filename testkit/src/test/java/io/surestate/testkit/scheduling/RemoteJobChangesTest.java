@@ -10,6 +10,7 @@ import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.CuttableRelay;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.PlantedValues;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.TlsFiles;
@@ -147,6 +148,24 @@ class RemoteJobChangesTest {
     void stop() throws Exception {
         for (AutoCloseable each : open) {
             each.close();
+        }
+    }
+
+    @Test
+    @Tag("smoke")
+    void eachRegionSealsTheJobWithItsOwnKey() throws IOException {
+        String value = PlantedValues.unique();
+
+        east.succeed(RUN + "--name sealed --regions west --env PLANTED=" + value + " -- sh -c test\t${#PLANTED}\t=\t"
+                + value.length());
+
+        awaitOutput(east, "job get sealed", "SUCCEEDED");
+        assertThat(west.succeed("job get sealed.east -o json")).contains(value);
+        for (ClusterLayout region : List.of(eastLayout, westLayout)) {
+            assertThat(PlantedValues.filesWith("sealed", region.config(0).dataDir()))
+                    .isNotEmpty();
+            assertThat(PlantedValues.filesWith(value, region.config(0).dataDir()))
+                    .isEmpty();
         }
     }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.AttestationPolicy;
 import io.surestate.api.v1.Tee;
-import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.attestation.TestAuthority;
 import io.surestate.testkit.cluster.ClusterLayout;
@@ -48,7 +47,6 @@ class AttestationClusterTest {
         ClusterLayout layout = ClusterLayout.of(root, 1)
                 .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
-        SecretKeyFile.create(layout.secretKeyFile());
         Path hook = UserShell.script(root.resolve("hook"), """
                 cd '%s/hardware'; touch $SURESTATE_REPORT_DATA
                 until [ -e $SURESTATE_REPORT_DATA.json ]; do sleep 0.1; done

@@ -1,5 +1,7 @@
 package io.surestate.testkit.security;
 
+import static io.surestate.testkit.cluster.PlantedValues.filesWith;
+import static io.surestate.testkit.cluster.PlantedValues.unique;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,13 +22,11 @@ import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +58,6 @@ class SecretsClusterTest {
                 .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .withShortLog(SNAPSHOT_ENTRIES)
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
-        SecretKeyFile.create(layout.secretKeyFile());
         cluster = ProcessCluster.start(layout);
         cluster.addAgentConfig(
                 "n1",
@@ -92,11 +91,6 @@ class SecretsClusterTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
-    /** Random, so that compression leaves it as it is. */
-    private static String unique() {
-        return Tokens.generate().substring(20);
-    }
-
     private static String sha256(String text) {
         return HexFormat.of().formatHex(Checksums.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
@@ -119,16 +113,17 @@ class SecretsClusterTest {
         Path server = layout.config(0).dataDir();
         await().atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(() -> content(server.resolve("raft/snapshots")).contains("hf-token"));
+                .until(() ->
+                        !filesWith("hf-token", server.resolve("raft/snapshots")).isEmpty());
         admin.succeed("backup " + root.resolve("backup"));
         await().atMost(PATIENCE).until(() -> admin.succeed("audit --limit 1000").contains("hf-token"));
 
         // Each search also finds something that is not secret, or it would prove nothing.
-        assertThat(content(root.resolve("backup")).contains("hf-token")).isTrue();
-        assertThat(content(cluster.agentDirectory("n1")).contains(plain)).isTrue();
-        assertThat(content(root).contains(value))
+        assertThat(filesWith("hf-token", root.resolve("backup"))).isNotEmpty();
+        assertThat(filesWith(plain, cluster.agentDirectory("n1"))).isNotEmpty();
+        assertThat(filesWith(value, root))
                 .as("in a log, snapshot, backup, audit file or agent directory")
-                .isFalse();
+                .isEmpty();
         assertThat(ProcessHandle.allProcesses()
                         .map(process -> process.info().commandLine().orElse("")))
                 .anyMatch(line -> line.contains(plain))
@@ -149,22 +144,6 @@ class SecretsClusterTest {
                 .isNotEmpty()
                 .allMatch(secret -> secret.getCiphertext().isEmpty());
         alice.succeed("job cancel user");
-    }
-
-    private static String content(Path directory) throws IOException {
-        StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile)
-                    .filter(path -> !path.toString().endsWith(".so"))
-                    .toList()) {
-                try {
-                    all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
-                } catch (NoSuchFileException deletedMeanwhile) {
-                    all.append(' ');
-                }
-            }
-        }
-        return all.toString();
     }
 
     @Test

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.StateDigest;
-import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -53,7 +52,6 @@ class ReleasedDataWriter {
                 ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             cluster.useClassPath("s1", released);
-            SecretKeyFile.create(layout.secretKeyFile());
             resources.writeAsAdmin();
             cluster.restartServer(0);
             cluster.useClassPath(AGENT, released);

@@ -2,7 +2,6 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.command.input.ClusterTokens;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.command.output.OutputFormat;
@@ -117,7 +116,7 @@ final class ProcessOptions {
         if (!submitter.environment().containsKey(name)) {
             submitter.warn("--env " + name + ": not exported by your shell, so the tasks get an empty value");
         }
-        return ClusterTokens.checked("--env", name, submitter.environment().getOrDefault(name, ""), submitter);
+        return submitter.environment().getOrDefault(name, "");
     }
 
     void applyEnvironment(TaskGroup.Builder group, Submitter submitter) {

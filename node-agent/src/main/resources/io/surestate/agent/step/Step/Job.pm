@@ -8,7 +8,7 @@ use Step::Process qw(POLL_SECONDS pause);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory log_step stop_grace_seconds
-    publish await adopt_variables local_time decode_variables uptime report fail);
+    publish await adopt_variables local_time decode_variables prepare_tmpdir uptime report fail);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
@@ -79,6 +79,16 @@ sub decode_variables {
         my ($digits) = $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/ or next;
         $ENV{ pack 'H*', $digits } = delete $ENV{$name};
     }
+    return;
+}
+
+# As Slurm does, this creates the submitter's TMPDIR on this node, or else falls back to /tmp.
+sub prepare_tmpdir {
+    my $directory = $ENV{TMPDIR} // return;
+    mkdir $directory, 0700;
+    return if -d $directory && -w _;
+    warn "slurmstepd: error: Unable to create TMPDIR [$directory]: $!\nslurmstepd: error: Setting TMPDIR to /tmp\n";
+    $ENV{TMPDIR} = '/tmp';
     return;
 }
 

@@ -76,8 +76,9 @@ public final class WaitExplainer {
 
     /** Returns the code of the {@link #reason} of a job that is pending and not gated. It costs less than the text. */
     public WaitReason waitReason(Job job) {
-        if (records.setAside().untilMillis(job.getUid()) != 0) {
-            return WaitReasons.of(WaitCode.WAIT_CODE_SCHEDULER_ERROR);
+        Optional<WaitCode> setAside = records.setAside().code(job.getUid());
+        if (setAside.isPresent()) {
+            return WaitReasons.of(setAside.get());
         }
         if (records.blocked().reason(job).isPresent()) {
             return WaitReasons.of(WaitCode.WAIT_CODE_MIN_READY);

@@ -136,7 +136,9 @@ public final class AccessControl implements ServerInterceptor {
 
     private <Q, R> ServerCall<Q, R> redacting(ServerCall<Q, R> call, Identity caller) {
         Visibility visibility = new Visibility(caller);
-        return visibility.isMember() ? new RedactingCall<>(call, new MemberReplies(visibility, tokens::ownerOf)) : call;
+        return visibility.isMember()
+                ? new RedactingCall<>(call, new MemberReplies(visibility, tokens::ownerOf)::of)
+                : call;
     }
 
     /** Why a request for a page of the HTTP port is refused; empty if it is allowed. */

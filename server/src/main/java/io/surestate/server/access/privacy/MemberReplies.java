@@ -1,6 +1,5 @@
 package io.surestate.server.access.privacy;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.v1.Allocation;
@@ -17,11 +16,7 @@ import io.surestate.api.v1.Service;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.UserShare;
 import io.surestate.server.api.Visibility;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -31,7 +26,7 @@ import java.util.function.UnaryOperator;
  * @param owners gives the principal of a live job by its uid, and otherwise the empty string
  */
 public record MemberReplies(Visibility visibility, UnaryOperator<String> owners) {
-    private static final Set<Descriptor> GUARDED = Set.of(
+    private static final NestedFields GUARDED = new NestedFields(
             Job.getDescriptor(),
             Service.getDescriptor(),
             Allocation.getDescriptor(),
@@ -43,8 +38,6 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
             JobUsage.getDescriptor(),
             RemoteJob.getDescriptor(),
             LossShare.getDescriptor());
-    /** For each type, the fields that can lead to a guarded one. */
-    private static final Map<Descriptor, List<FieldDescriptor>> PATHS = new ConcurrentHashMap<>();
 
     public Message of(Message message) {
         if (message instanceof Job job) {
@@ -59,7 +52,7 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
                     || visibility.hasAccessTo(owners.apply(allocation.getTask().getJobUid()));
             return whole ? allocation : allocation.toBuilder().clearReason().build();
         }
-        List<FieldDescriptor> paths = PATHS.computeIfAbsent(message.getDescriptorForType(), MemberReplies::paths);
+        List<FieldDescriptor> paths = GUARDED.in(message);
         if (paths.isEmpty()) {
             return message;
         }
@@ -124,20 +117,5 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
 
     private boolean showsJob(String tenant, String uid) {
         return visibility.showsJob(tenant, owners.apply(uid));
-    }
-
-    private static List<FieldDescriptor> paths(Descriptor type) {
-        return type.getFields().stream()
-                .filter(field -> leadsToGuarded(field, new HashSet<>()))
-                .toList();
-    }
-
-    private static boolean leadsToGuarded(FieldDescriptor field, Set<Descriptor> visited) {
-        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
-            return false;
-        }
-        Descriptor type = field.getMessageType();
-        return GUARDED.contains(type)
-                || (visited.add(type) && type.getFields().stream().anyMatch(inner -> leadsToGuarded(inner, visited)));
     }
 }

@@ -3,12 +3,13 @@ package io.surestate.server.access.privacy;
 import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ServerCall;
+import java.util.function.UnaryOperator;
 
-/** A call of a member, whose replies pass through {@link MemberReplies}. */
+/** A call whose replies pass through a function that decides what its caller sees. */
 public final class RedactingCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    private final MemberReplies replies;
+    private final UnaryOperator<Message> replies;
 
-    public RedactingCall(ServerCall<Q, R> call, MemberReplies replies) {
+    public RedactingCall(ServerCall<Q, R> call, UnaryOperator<Message> replies) {
         super(call);
         this.replies = replies;
     }
@@ -16,6 +17,6 @@ public final class RedactingCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
     @Override
     @SuppressWarnings("unchecked") // A redacted message keeps its type.
     public void sendMessage(R message) {
-        super.sendMessage((R) replies.of((Message) message));
+        super.sendMessage((R) replies.apply((Message) message));
     }
 }

@@ -247,7 +247,7 @@ public final class Mutations {
         return done;
     }
 
-    private static RequestHeader header(Message request) {
+    public static RequestHeader header(Message request) {
         return (RequestHeader) request.getField(headerField(request));
     }
 
@@ -256,7 +256,7 @@ public final class Mutations {
     }
 
     /** Of the body as the client sent it, before any default is filled in. */
-    private static ByteString fingerprint(Message request) {
+    public static ByteString fingerprint(Message request) {
         Message body = request.toBuilder().clearField(headerField(request)).build();
         MessageDigest sha256 = Checksums.sha256();
         sha256.update(body.getDescriptorForType().getFullName().getBytes(StandardCharsets.UTF_8));

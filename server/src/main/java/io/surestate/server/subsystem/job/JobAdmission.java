@@ -23,6 +23,7 @@ import io.surestate.api.v1.StallPolicy;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.daemon.LinearPattern;
 import io.surestate.server.api.Problems;
+import io.surestate.server.subsystem.secret.JobSeals;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -262,6 +263,7 @@ public final class JobAdmission {
 
     private static TaskGroup group(TaskGroup request) {
         String at = "groups." + request.getName();
+        JobSeals.requireWhole(at, request);
         process(at, request);
         TopologyAdmission.check(at + ".topology", request.getTopology(), request.getCount());
         size(at, request);

@@ -13,11 +13,12 @@ import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
+import io.surestate.server.subsystem.secret.JobSeals;
 import java.util.List;
 import java.util.Map;
 
 /** Answers ListJobs. Any server does, but only the leader knows why jobs wait. Thread-safe. */
-record JobListing(ApiContext api, JobWaits waits) {
+record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
     void answer(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
         boolean forwarded = request.getIncludeWaitReasons()
                 && !api.leader().leading()
@@ -36,7 +37,7 @@ record JobListing(ApiContext api, JobWaits waits) {
     }
 
     private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
-        ListJobsResponse page = new JobPage(request, Visibility.current(), api.pages(), start).read();
+        ListJobsResponse page = new JobPage(request, Visibility.current(), api.pages(), start, seals).read();
         return request.getIncludeWaitReasons() ? waits.addTo(page, start.view().state()) : page;
     }
 

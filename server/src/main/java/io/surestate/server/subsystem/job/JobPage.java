@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import com.google.common.base.Suppliers;
+import io.surestate.api.JobFilters;
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
@@ -13,6 +14,7 @@ import io.surestate.server.api.JobSummary;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Visibility;
+import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.search.JobSearch.Scope;
@@ -50,14 +52,21 @@ final class JobPage {
     private final ListJobsResponse.Builder reply = ListJobsResponse.newBuilder().setIndexed(true);
     private long bytes;
 
-    JobPage(ListJobsRequest request, Visibility visibility, Pages pages, Pages.Start start) {
+    JobPage(ListJobsRequest request, Visibility visibility, Pages pages, Pages.Start start, JobSeals seals) {
         this.request = request;
         this.visibility = visibility;
         this.pages = pages;
         this.start = start;
-        this.shown = request.getSummary()
-                ? new JobSummary(Set.copyOf(request.getVariablesList()))
-                : UnaryOperator.identity();
+        JobSummary summary = new JobSummary(Set.copyOf(request.getVariablesList()));
+        if (!request.getSummary()) {
+            this.shown = UnaryOperator.identity();
+        } else if (JobFilters.PUBLIC_VARIABLES.containsAll(summary.variables())) {
+            this.shown = summary;
+        } else {
+            // The transport removes the variables again from the jobs of others.
+            this.shown = job -> summary.apply(
+                    job.toBuilder().setSpec(seals.open(job.getSpec())).build());
+        }
         this.silent =
                 Suppliers.memoize(() -> UnresponsiveNodes.byJob(start.view().state()));
     }

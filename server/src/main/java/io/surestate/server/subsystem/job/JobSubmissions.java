@@ -11,6 +11,7 @@ import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.StatedRequests;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
@@ -23,7 +24,7 @@ import java.util.function.BiFunction;
  *
  * @param subsystems lets the other subsystems complete or refuse a job
  */
-public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, Job, Job> subsystems) {
+public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, Job, Job> subsystems, JobSeals seals) {
     /** Checks what needs no state. */
     public static Job admit(Job request, String tenant, String principal) {
         if (request.getSpec().getJobClass().equals(JobClasses.NONE)) {
@@ -55,12 +56,14 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
                 : job;
     }
 
-    /** Fills in what depends on the cluster's state and history. */
+    /** Fills in what depends on the cluster's state and history, and seals the job. */
     public Job completed(StateView view, Job admitted) {
         ClusterState state = view.state();
         Job resolved = NetworkAdmission.admit(
                 state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
-        return StatedRequests.record(state.meta(), resolved, subsystems.apply(state, withDefaults(state, resolved)));
+        return seals.seal(
+                state,
+                StatedRequests.record(state.meta(), resolved, subsystems.apply(state, withDefaults(state, resolved))));
     }
 
     /** Gives the job its classes and its default time limit. */

@@ -63,6 +63,7 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 request,
                 view -> JobTarget.dependenciesAreLive(view, job) && !StagingAdmission.hasInputs(job),
                 view -> submission(
+                        view,
                         request,
                         tenant,
                         review.refusal().isPresent() ? job : attached(view, request, submissions.completed(view, job)),
@@ -83,12 +84,14 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
     }
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(
-            SubmitJobRequest request, String tenant, Job job, Review review) {
+            StateView applied, SubmitJobRequest request, String tenant, Job job, Review review) {
         return new Mutations.Mutation<>(
                 JobsGrpc.getSubmitJobMethod(),
                 request,
                 tenant,
-                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(job)),
+                Envelope.newBuilder()
+                        .setFingerprint(submissions.seals().fingerprint(applied.state(), tenant, request))
+                        .setSubmitJob(SubmitJob.newBuilder().setJob(job)),
                 view -> review.refusal().or(() -> submissions.refusal(view, job, request.getAllowFuture())),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.

@@ -124,7 +124,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.pages = api.pages();
         this.leader = api.leader();
         this.waits = new JobWaits(scheduling::waitReason);
-        this.listing = new JobListing(api, waits);
+        this.listing = new JobListing(api, waits, submissions.seals());
         this.reviews = new UpdateReviews(hook, reads, leader);
         this.bulk = new BulkChanges(mutations, propagation, reviews);
     }
@@ -362,6 +362,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         : Optional.empty();
                 gate.ifPresent(reply::setPendingReason);
                 if (leader.leading() && StageWaits.concerns(reply)) {
+                    submitter.submissions().seals().missingKey(found.job()).ifPresent(reply::setPendingReason);
                     stages.addTo(reply);
                     pulls.addTo(reply);
                 } else if (StageWaits.concerns(reply) && canForward(request.getRead())) {

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.region;
 
 import io.grpc.MethodDescriptor;
+import io.surestate.api.v1.Dispatch;
 import io.surestate.api.v1.EstimateJobRequest;
 import io.surestate.api.v1.EstimateJobResponse;
 import io.surestate.api.v1.ListRegionsResponse;
@@ -15,6 +16,7 @@ import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.federation.RegionChannels;
 import io.surestate.server.replication.apply.ChangedJobs;
+import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.RegionTable;
@@ -32,6 +34,7 @@ final class RegionController implements Controller {
     private final ChangedJobs changes;
     private final RegionChannels channels;
     private final JobImporter importer;
+    private final JobSeals seals;
     private final Executor worker;
     private Optional<Origin> origin = Optional.empty();
 
@@ -46,6 +49,7 @@ final class RegionController implements Controller {
         this.changes = changes;
         this.channels = channels;
         this.importer = importer;
+        this.seals = importer.submissions().seals();
         this.worker = worker;
     }
 
@@ -127,11 +131,29 @@ final class RegionController implements Controller {
 
         @Override
         public CompletableFuture<SyncJobsResponse> sync(SyncJobsRequest request) {
-            return call(request.getRegions(), RegionsGrpc.getSyncJobsMethod(), request);
+            SyncJobsRequest.Builder opened = request.toBuilder();
+            for (Dispatch.Builder dispatch : opened.getDispatchesBuilderList()) {
+                if (seals.missingKey(dispatch.getJob()).isPresent()) {
+                    // The job stays committed to the peer, which gets it in a later request.
+                    dispatch.clearJob();
+                } else if (dispatch.hasJob()) {
+                    dispatch.setJob(seals.open(dispatch.getJob()));
+                }
+            }
+            return call(request.getRegions(), RegionsGrpc.getSyncJobsMethod(), opened.build());
         }
 
         @Override
-        public CompletableFuture<EstimateJobResponse> estimate(EstimateJobRequest request) {
+        public CompletableFuture<EstimateJobResponse> estimate(EstimateJobRequest sealed) {
+            Optional<String> missing = seals.missingKey(sealed.getJob());
+            if (missing.isPresent()) {
+                return onLoop(CompletableFuture.completedFuture(EstimateJobResponse.newBuilder()
+                        .setRefusal(missing.get())
+                        .build()));
+            }
+            EstimateJobRequest request = sealed.hasJob()
+                    ? sealed.toBuilder().setJob(seals.open(sealed.getJob())).build()
+                    : sealed;
             StateView view = context.views().newest();
             return RegionTable.local(view.state())
                     .filter(local -> local.getName().equals(request.getRegions().getDestination()))

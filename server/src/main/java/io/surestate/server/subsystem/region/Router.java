@@ -9,6 +9,7 @@ import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Region;
 import io.surestate.api.v1.RegionOffer;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RouteJob;
 import io.surestate.scheduler.region.RegionScores;
@@ -195,7 +196,9 @@ final class Router {
 
     /** A region drops the fields of a job that it does not know. */
     private static EstimateJobResponse checkLevel(JobSpec job, EstimateJobResponse answer) {
-        int needed = NeededLevel.of(job).level();
+        JobSpec.Builder sent = job.toBuilder();
+        sent.getGroupsBuilderList().forEach(TaskGroup.Builder::clearSealed);
+        int needed = NeededLevel.of(sent.build()).level();
         return answer.getRefusal().isEmpty() && needed > answer.getFeatureLevel()
                 ? refusal("is below feature level " + needed + ", which the job needs")
                 : answer;

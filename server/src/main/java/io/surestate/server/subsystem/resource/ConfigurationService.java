@@ -37,6 +37,7 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -52,8 +53,10 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     private final Mutations mutations;
     private final Reads reads;
     private final ResourceAdmission admission;
+    private final JobSeals seals;
 
-    ConfigurationService(Mutations mutations, Reads reads, ResourceAdmission admission) {
+    ConfigurationService(Mutations mutations, Reads reads, ResourceAdmission admission, JobSeals seals) {
+        this.seals = seals;
         this.mutations = mutations;
         this.reads = reads;
         this.admission = admission;
@@ -95,23 +98,35 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         List<ConfigResource> admitted = admission.admit(
                 ResourceAccess.inTenant(resources, request.getHeader().getTenant()));
         if (admitted.stream().noneMatch(ConfigResource::hasService)) {
-            return put(request, admitted);
+            return put(request, admitted, Envelope.newBuilder());
         }
         return reads.linearizable()
-                .thenCompose(Callers.bound(
-                        view -> put(request, ResourceAdmission.withStoredDefaults(view, resources, admitted))));
+                .thenCompose(Callers.bound(view -> put(
+                        request,
+                        stored(view, resources, admitted),
+                        Envelope.newBuilder()
+                                .setFingerprint(seals.fingerprint(
+                                        view.state(),
+                                        Authorizer.tenant(request.getHeader().getTenant()),
+                                        request)))));
+    }
+
+    /** Returns the admitted objects in the form in which they are stored. */
+    private List<ConfigResource> stored(StateView view, List<ConfigResource> given, List<ConfigResource> admitted) {
+        ServiceSeals services = new ServiceSeals(view.state(), seals);
+        return ResourceAdmission.withStoredDefaults(
+                view, given, admitted.stream().map(services::seal).toList());
     }
 
     private CompletableFuture<ChangeResourcesResponse> put(
-            ApplyResourcesRequest request, List<ConfigResource> admitted) {
+            ApplyResourcesRequest request, List<ConfigResource> admitted, Envelope.Builder command) {
         return change(
                 ConfigurationGrpc.getApplyResourcesMethod(),
                 request,
                 Authorizer.tenant(request.getHeader().getTenant()),
-                Envelope.newBuilder()
-                        .setPutResources(PutResources.newBuilder()
-                                .addAllResources(ResourceAccess.withLogin(admitted))
-                                .addAllExpected(ResourceAdmission.expected(request.getExpectedList()))),
+                command.setPutResources(PutResources.newBuilder()
+                        .addAllResources(ResourceAccess.withLogin(admitted))
+                        .addAllExpected(ResourceAdmission.expected(request.getExpectedList()))),
                 admitted.stream()
                         .map(resource -> ResourceRef.newBuilder()
                                 .setKind(ConfigResources.kind(resource))
@@ -226,10 +241,11 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     private CompletableFuture<DiffResourcesResponse> diff(ReadOptions read, List<ConfigResource> resources) {
         List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(resources, ""));
         return reads.view(read).thenApply(Callers.bound(view -> {
-            admission.refusal(view, admitted).ifPresent(refused -> {
+            List<ConfigResource> stored = stored(view, resources, admitted);
+            admission.refusal(view, stored).ifPresent(refused -> {
                 throw refused;
             });
-            return ResourceDiffs.of(view, ResourceAdmission.withStoredDefaults(view, resources, admitted));
+            return ResourceDiffs.of(view, stored);
         }));
     }
 

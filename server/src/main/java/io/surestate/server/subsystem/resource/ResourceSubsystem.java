@@ -6,6 +6,7 @@ import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.GetResourceResponse;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.StateView;
 import java.util.List;
@@ -22,12 +23,13 @@ import java.util.function.Function;
 public record ResourceSubsystem(
         ServerContext server,
         Function<ConfigResource, Optional<String>> problems,
-        BiFunction<StateView, ConfigResource, Optional<String>> conflicts)
+        BiFunction<StateView, ConfigResource, Optional<String>> conflicts,
+        JobSeals seals)
         implements Subsystem {
     @Override
     public List<BindableService> services() {
         return List.of(new ConfigurationService(
-                server.mutations(), server.api().reads(), new ResourceAdmission(problems, conflicts)));
+                server.mutations(), server.api().reads(), new ResourceAdmission(problems, conflicts), seals));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.surestate.scheduler.cluster.GuardedQueue;
 import io.surestate.scheduler.cluster.PassStatistics;
 import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.server.controller.ControllerContext;
@@ -45,10 +46,11 @@ final class QueueWorker {
     record Run(Optional<Plan> plan, long nextRunMillis) {}
 
     /** @param onSetAside receives each error for which a job is set aside */
-    QueueWorker(ControllerContext at, SchedulerCounters counters, Consumer<JobFailure> onSetAside) {
+    QueueWorker(
+            ControllerContext at, SchedulerCounters counters, SetAsideJobs setAside, Consumer<JobFailure> onSetAside) {
         this.at = at;
         this.counters = counters;
-        ClusterQueue empty = new ClusterQueue(new SplittableRandom(1), at.monotonicNanos());
+        ClusterQueue empty = new ClusterQueue(new SplittableRandom(1), at.monotonicNanos()).emptied(setAside);
         this.published = empty.published();
         this.queue = new GuardedQueue(empty, onSetAside);
         this.newest = at.views().newest().state();

@@ -18,6 +18,7 @@ import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.backfill.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.recurring.RecurringJobs;
@@ -76,6 +77,7 @@ public final class SchedulingLoop implements Controller {
     private final long stateBytesMax;
     private volatile Optional<QueueWorker> worker = Optional.empty();
     private UnaryOperator<NodeSignals> signals = UnaryOperator.identity();
+    private Function<Job, Optional<String>> missingKey = job -> Optional.empty();
     private volatile Map<String, NodeWait> nodeWaits = Map.of();
     private boolean planInFlight;
     private long offeredRevision;
@@ -136,7 +138,7 @@ public final class SchedulingLoop implements Controller {
                 .or(() -> queued);
     }
 
-    /** Returns why the scheduler leaves a job alone, if a pass has failed on it. Any thread may call this. */
+    /** Returns why the scheduler leaves a job alone, if a pass has failed on it or its key is missing. Any thread may call this. */
     public Optional<String> setAsideReason(String uid) {
         return published().flatMap(queue -> queue.setAside().reason(uid));
     }
@@ -234,6 +236,11 @@ public final class SchedulingLoop implements Controller {
         return at.clock().millis() + state.meta().getWallOffsetMillis();
     }
 
+    /** Takes the function that says why this server cannot decrypt a job, which then waits. Call this before the server starts. */
+    public void setMissingKey(Function<Job, Optional<String>> missingKey) {
+        this.missingKey = missingKey;
+    }
+
     /** Changes the telemetry that passes see, with which a test injects faults into them. */
     void wrapSignals(UnaryOperator<NodeSignals> wrapper) {
         signals = wrapper;
@@ -248,7 +255,8 @@ public final class SchedulingLoop implements Controller {
     public void begin(long term) {
         changes.enable(true);
         counters.reset(timestamp(at.views().newest().state()));
-        worker = Optional.of(new QueueWorker(at, counters, planner::countFailure));
+        worker =
+                Optional.of(new QueueWorker(at, counters, SetAsideJobs.lackingKeys(missingKey), planner::countFailure));
         planInFlight = false;
         offeredRevision = -1;
         seenRunUpdates = 0;

@@ -57,7 +57,7 @@ final class KeyFile {
         try {
             Keyring fresh = read(path.get());
             if (problem.isPresent() || !keys.orElseThrow().ids().equals(fresh.ids())) {
-                LOG.info("Keys for secrets loaded: ids={}", fresh.ids());
+                LOG.info("Keys for jobs and secrets loaded: ids={}", fresh.ids());
             }
             keys = Optional.of(fresh);
             problem = Optional.empty();

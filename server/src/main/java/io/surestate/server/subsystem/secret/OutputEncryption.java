@@ -7,7 +7,7 @@ import io.surestate.api.v1.TaskReport;
 import java.util.Optional;
 
 /** Encrypts the output that jobs keep, because a task may have printed a secret. A cluster without keys has no secrets. Does not block. */
-record OutputEncryption(KeyFile keyFile) {
+record OutputEncryption(KeyFile keyFile, JobKeys keys) {
     /** Returns the report as the log may hold it. If the key file has never been readable, the output is left out. */
     TaskReport encrypt(TaskReport report) {
         if (!report.hasOutputTail() || !keyFile.isConfigured()) {
@@ -15,11 +15,13 @@ record OutputEncryption(KeyFile keyFile) {
         }
         TaskReport.Builder stored = report.toBuilder().clearOutputTail();
         keyFile.keys()
-                .ifPresent(keys -> stored.getOutputTailBuilder()
-                        .setEncryptionKeyId(keys.primaryId())
-                        .setData(keys.encrypt(
+                .map(Keyring::primaryJobKey)
+                .ifPresent(key -> stored.getOutputTailBuilder()
+                        .setEncryptionKeyId(key.id())
+                        .setData(key.encrypt(
                                 contextOf(report.getTask().getJobUid()),
-                                report.getOutputTail().getData())));
+                                "",
+                                report.getOutputTail().getData().toByteArray())));
         return stored.build();
     }
 
@@ -28,12 +30,11 @@ record OutputEncryption(KeyFile keyFile) {
         StoredOutput tail = event.getOutputTail();
         return tail.getEncryptionKeyId().isEmpty()
                 ? Optional.of(tail.getData())
-                : keyFile.keys()
-                        .flatMap(keys ->
-                                keys.decrypt(contextOf(event.getJobUid()), tail.getEncryptionKeyId(), tail.getData()));
+                : keys.find(tail.getEncryptionKeyId())
+                        .flatMap(key -> key.decrypt(contextOf(event.getJobUid()), tail.getData()))
+                        .map(ByteString::copyFrom);
     }
 
-    /** The context of a secret has no space. */
     private static String contextOf(String jobUid) {
         return "output of " + jobUid;
     }

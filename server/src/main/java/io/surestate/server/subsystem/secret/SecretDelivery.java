@@ -18,12 +18,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides which values an agent gets with a task that is about to start. Nothing else gives values out. Does not block. */
+/** Decides which values an agent gets with a task that is about to start. Nothing else gives those of secrets out. Does not block. */
 final class SecretDelivery implements StartData {
     private final KeyFile keyFile;
+    private final JobSeals seals;
 
-    SecretDelivery(KeyFile keyFile) {
+    SecretDelivery(KeyFile keyFile, JobSeals seals) {
         this.keyFile = keyFile;
+        this.seals = seals;
+    }
+
+    @Override
+    public Optional<TaskGroup> open(TaskGroup stored) {
+        return seals.open(stored);
     }
 
     /** Why this node must not have this job's secrets; the task fails with that reason. */

@@ -11,23 +11,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Stores the secrets of tenants encrypted, and gives them to the agents that start their tasks. */
+/** Has the cluster's keys. It stores the secrets of tenants encrypted, seals jobs, and opens both for the agents that start their tasks. */
 public final class SecretSubsystem implements Subsystem {
     private static final long RELOAD_SECONDS = 1;
 
     private final ServerContext server;
     private final AgentHub agents;
     private final KeyFile keyFile;
+    private final OutputEncryption outputs;
+    private final JobSeals seals;
 
     public SecretSubsystem(ServerContext server, AgentHub agents, Optional<Path> keyFile) {
         this.server = server;
         this.agents = agents;
         this.keyFile = new KeyFile(keyFile);
+        JobKeys keys = new JobKeys(
+                this.keyFile, () -> server.controllers().views().newest().state());
+        this.outputs = new OutputEncryption(this.keyFile, keys);
+        this.seals = new JobSeals(this.keyFile, keys);
+        // The log starts before the subsystems do, and a leader needs the keys at once.
+        this.keyFile.reload();
+    }
+
+    public JobSeals seals() {
+        return seals;
     }
 
     /** Returns the output that an event keeps, unless this server lacks its key. */
     public Optional<ByteString> decryptOutput(JobEvent event) {
-        return new OutputEncryption(keyFile).decrypt(event);
+        return outputs.decrypt(event);
     }
 
     @Override
@@ -37,10 +49,9 @@ public final class SecretSubsystem implements Subsystem {
 
     @Override
     public void start() {
-        agents.setStartData(new SecretDelivery(keyFile));
-        agents.setReportEncryption(new OutputEncryption(keyFile)::encrypt);
+        agents.setStartData(new SecretDelivery(keyFile, seals));
+        agents.setReportEncryption(outputs::encrypt);
         if (keyFile.isConfigured()) {
-            keyFile.reload();
             var _ = server.threads()
                     .timers("secret-keys", 1)
                     .scheduleWithFixedDelay(keyFile::reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);

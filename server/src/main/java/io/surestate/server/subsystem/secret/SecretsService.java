@@ -38,6 +38,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.SecretKind;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -206,6 +207,8 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
         ReencryptSecretsResponse.Builder response =
                 ReencryptSecretsResponse.newBuilder().setEncryptionKeyId(keys.primaryId());
         PutResources.Builder put = PutResources.newBuilder();
+        List<Secret> retired = JobKeys.toRetire(state, keys);
+        retired.forEach(key -> put.addResources(ResourceKinds.SECRET.wrap(key)));
         long bytes = 0;
         for (Secret secret : ResourceKinds.SECRET.in(state).values()) {
             if (secret.getEncryptionKeyId().equals(keys.primaryId())) {
@@ -217,10 +220,12 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
             }
             Optional<SecretValues> values = keys.decrypt(secret);
             if (values.isEmpty()) {
-                response.setUnreadable(response.getUnreadable() + 1);
+                // Nobody can set or delete a retired key, and each job that needs one says so itself.
+                response.setUnreadable(response.getUnreadable() + (SecretKind.isOfCluster(secret) ? 0 : 1));
                 continue;
             }
             bytes += secret.getSerializedSize();
+            response.setReencrypted(response.getReencrypted() + (SecretKind.isOfCluster(secret) ? 0 : 1));
             put.addResources(ResourceKinds.SECRET
                     .wrap(keys.encrypt(secret, values.get()))
                     .setExpectedRevision(secret.getRevision()));
@@ -230,7 +235,6 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                 request,
                 Authorizer.tenant(request.getHeader().getTenant()),
                 Envelope.newBuilder().setPutResources(put),
-                done -> response.setReencrypted(done.outcome().getResources().getActionsCount())
-                        .build());
+                done -> response.build());
     }
 }

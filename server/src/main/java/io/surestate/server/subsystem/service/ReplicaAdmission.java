@@ -34,8 +34,9 @@ public record ReplicaAdmission(JobSubmissions submissions, StateMemoryLimit memo
     }
 
     private Job completed(StateView view, Job request) {
-        Job job =
-                submissions.completed(view, JobSubmissions.admit(request, request.getTenant(), request.getPrincipal()));
+        Job job = submissions.completed(
+                view,
+                JobSubmissions.admit(submissions.seals().open(request), request.getTenant(), request.getPrincipal()));
         if (job.getSpec().getNetwork().getIsolate()) {
             throw Problems.invalid(
                     "network.isolate: set by the job or its tenant (expected: not in a service, since no request would reach it)");

@@ -132,6 +132,7 @@ public final class StepLookup {
 
     private static boolean hasScript(TaskGroup group) {
         return BatchSupervisor.runs(group)
+                && !(group.getWithheld() && BatchSupervisor.isAttached(group))
                 && !group.getCommandList().contains(InteractiveJob.SCRIPT)
                 && group.getEnvList().stream()
                         .noneMatch(variable -> variable.getName().equals(StepProtocol.SRUN_JOB_VARIABLE));

@@ -90,7 +90,8 @@ public final class HeapSize {
     private static long of(TaskGroup group) {
         long bytes = ofEntity(group.getResources())
                 + group.getImage().length()
-                + group.getWorkingDir().length();
+                + group.getWorkingDir().length()
+                + group.getSealed().getSerializedSize();
         for (String argument : group.getCommandList()) {
             bytes += of(argument);
         }

@@ -21,6 +21,7 @@ import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.RepairOrder;
 import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.ImageDigests;
@@ -46,12 +47,31 @@ final class DesiredTasks {
 
     private DesiredTasks() {}
 
+    /** Lets the tasks of a group on one node share one copy of their data. */
+    private static final class Shared implements StartData {
+        private final StartData source;
+        private final Map<String, DesiredTask> byGroup = new HashMap<>();
+        private final Map<TaskGroup, Optional<TaskGroup>> opened = new HashMap<>();
+
+        Shared(StartData source) {
+            this.source = source;
+        }
+
+        @Override
+        public DesiredTask of(ClusterState state, Job job, TaskGroup group, String node) {
+            return byGroup.computeIfAbsent(
+                    job.getUid() + "/" + group.getName(), key -> source.of(state, job, group, node));
+        }
+
+        @Override
+        public Optional<TaskGroup> open(TaskGroup stored) {
+            return opened.computeIfAbsent(stored, source::open);
+        }
+    }
+
     /** Tasks and gangs; a revision is for the session to give. */
     static DesiredState of(GangRanks rankCache, String node, StartData startData) {
-        // The tasks of a group share one copy.
-        Map<String, DesiredTask> byGroup = new HashMap<>();
-        StartData cached = (state, job, group, name) -> byGroup.computeIfAbsent(
-                job.getUid() + "/" + group.getName(), key -> startData.of(state, job, group, name));
+        StartData cached = new Shared(startData);
         DesiredState.Builder desired = DesiredState.newBuilder();
         Map<String, Gang> gangs = new TreeMap<>();
         rankCache.state().node(node).ifPresent(entry -> {
@@ -126,6 +146,7 @@ final class DesiredTasks {
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
                 .map(task -> ReplicaTasks.complete(
                         rankCache.state(), entry.job(), task, desired(entry, rankCache, task, allocation)))
+                .map(task -> unsealed(task, startData))
                 .map(task -> SlurmModeVariables.forStart(rankCache.state(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
@@ -145,11 +166,27 @@ final class DesiredTasks {
         return owned.or(() -> Optional.of(orphan(allocation)));
     }
 
+    /** Only a task that is to start gets its command and variables. Its group stays sealed if their key is missing. */
+    private static DesiredTask unsealed(DesiredTask task, StartData startData) {
+        TaskGroup stored = task.getGroup();
+        if (!stored.hasSealed()) {
+            return task;
+        }
+        return task.toBuilder()
+                .setGroup(
+                        task.getStarted() || task.getStop()
+                                ? stored.toBuilder().clearSealed().build()
+                                : startData.open(stored).orElse(stored))
+                .build();
+    }
+
     private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task, StartData startData) {
         NodeEntry entry = state.node(task.getAllocation().getNode()).orElseThrow();
         if (!Verdicts.permits(entry, job.getSpec(), state.meta().getTimeMillis())
-                || AgentVersions.isOutdated(entry.node().getStatus().getAgentVersion())) {
-            // It waits, without its command or secrets, until the node is attested or upgraded, or the task is moved.
+                || AgentVersions.isOutdated(entry.node().getStatus().getAgentVersion())
+                || task.getGroup().hasSealed()) {
+            // It waits without its command or secrets until the node is attested or upgraded, the key is back, or it is
+            // moved.
             return DesiredStateLimit.brief(task);
         }
         return task.toBuilder()

@@ -1,0 +1,137 @@
+package io.surestate.server.subsystem.secret;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Sealed;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.log.v1.RequestOutcome;
+import io.surestate.scheduler.learning.JobKind;
+import io.surestate.server.api.PrivateParts;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Encrypts the {@link PrivateParts} of jobs and templates before they are proposed, and decrypts them for their owners, their nodes and
+ * peer regions. Apply, the scheduler and the store see only the sealed form, and no client or agent does. Thread-safe, and does not block.
+ */
+public final class JobSeals {
+    private static final String CONTEXT = "task group";
+
+    private final KeyFile keyFile;
+    private final JobKeys keys;
+
+    JobSeals(KeyFile keyFile, JobKeys keys) {
+        this.keyFile = keyFile;
+        this.keys = keys;
+    }
+
+    /** Refuses a group that a request must not have: one that lacks its private parts, or has them only as a ciphertext. */
+    public static void requireWhole(String field, TaskGroup group) {
+        if (group.getWithheld() || group.hasSealed()) {
+            throw Problems.invalid(
+                    field + ": withheld (expected: its script, arguments and variables, which only the owner"
+                            + " and admins can read)");
+        }
+    }
+
+    public Job seal(ClusterState state, Job job) {
+        return job.toBuilder()
+                .setSpec(seal(state, job.getSpec(), job.getPrincipal()))
+                .build();
+    }
+
+    /** Returns the spec as it is stored. Refuses it if the configured key file has never been readable. */
+    public JobSpec seal(ClusterState state, JobSpec spec, String owner) {
+        if (!isOn(state)) {
+            return spec;
+        }
+        return PrivateParts.withGroups(spec, group -> PrivateParts.areIn(group) ? seal(group, owner) : group);
+    }
+
+    private TaskGroup seal(TaskGroup group, String owner) {
+        JobKey key = keyFile.keys()
+                .orElseThrow(() -> Refused.of(
+                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                        "job: cannot be encrypted: " + keyFile.problem().orElse("try again")))
+                .primaryJobKey();
+        return PrivateParts.without(group)
+                .setSealed(Sealed.newBuilder()
+                        .setEncryptionKeyId(key.id())
+                        .setCiphertext(key.encrypt(
+                                CONTEXT, owner, PrivateParts.of(group).toByteArray()))
+                        .setKind(JobKind.fingerprintOfCommand(group)))
+                .build();
+    }
+
+    /** A server of the last release would drop the ciphertext. */
+    private boolean isOn(ClusterState state) {
+        return keyFile.isConfigured() && state.meta().getFeatureLevel() >= FeatureLevels.SEALED_JOBS;
+    }
+
+    /** Returns the whole group, or nothing if this server lacks its key. */
+    public Optional<TaskGroup> open(TaskGroup stored) {
+        if (!stored.hasSealed()) {
+            return Optional.of(stored);
+        }
+        return keys.find(stored.getSealed().getEncryptionKeyId())
+                .flatMap(key -> key.decrypt(CONTEXT, stored.getSealed().getCiphertext()))
+                .flatMap(plain -> Ciphers.parse(TaskGroup.parser(), plain))
+                .map(parts -> PrivateParts.joined(stored, parts));
+    }
+
+    /** Returns the whole spec, in which a group is withheld if this server lacks its key. */
+    public JobSpec open(JobSpec stored) {
+        return PrivateParts.withGroups(stored, group -> open(group).orElseGet(() -> PrivateParts.withheld(group)));
+    }
+
+    /** Returns the whole job, or refuses it if this server lacks its key. */
+    public Job open(Job stored) {
+        Job job = stored.toBuilder().setSpec(open(stored.getSpec())).build();
+        if (job.getSpec().getGroupsList().stream().anyMatch(TaskGroup::getWithheld)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    missingKey(stored).orElse("job: its script and variables are damaged"));
+        }
+        return job;
+    }
+
+    /** Returns why this server cannot decrypt the job. It decrypts nothing, so it is cheap. */
+    public Optional<String> missingKey(Job stored) {
+        for (TaskGroup group : stored.getSpec().getGroupsList()) {
+            String id = group.getSealed().getEncryptionKeyId();
+            if (group.hasSealed() && keys.find(id).isEmpty()) {
+                return Optional.of("the leader cannot decrypt its script and variables (expected: key "
+                        + keys.neededLine(id) + " in secretKeyFile of all servers)");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the fingerprint of a request that has something to seal. A repeated request gets the one that it had, also if the key or the
+     * feature level has changed since.
+     */
+    public ByteString fingerprint(ClusterState state, String tenant, Message request) {
+        ByteString plain = Mutations.fingerprint(request);
+        List<ByteString> possible = Stream.concat(
+                        keyFile.keys().filter(any -> isOn(state)).stream()
+                                .flatMap(file -> file.jobKeys().values().stream())
+                                .map(key -> key.fingerprint(plain)),
+                        Stream.of(plain))
+                .toList();
+        return state.requests()
+                .outcome(Mutations.key(tenant, Mutations.header(request).getRequestId()))
+                .map(RequestOutcome::getFingerprint)
+                .filter(possible::contains)
+                .orElse(possible.getFirst());
+    }
+}
