@@ -20,11 +20,12 @@ public final class TypeText {
     }
 
     public static String explained(Classification classification) {
+        String reason = classification.getReason().isEmpty() ? "" : ": " + classification.getReason();
         return name(classification.getType())
                 + switch (classification.getSource()) {
                     case TYPE_SOURCE_STATED -> " (stated)";
-                    case TYPE_SOURCE_RECOGNIZED -> " (recognized: " + classification.getReason() + ")";
-                    case TYPE_SOURCE_DEFAULTED -> " (default: " + classification.getReason() + ")";
+                    case TYPE_SOURCE_RECOGNIZED -> " (recognized" + reason + ")";
+                    case TYPE_SOURCE_DEFAULTED -> " (default" + reason + ")";
                     case TYPE_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "";
                 };
     }

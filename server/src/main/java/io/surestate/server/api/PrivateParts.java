@@ -9,6 +9,7 @@ import io.surestate.api.v1.TaskGroup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
  * JobFilters#PUBLIC_VARIABLES public variables}. Pure.
  */
 public final class PrivateParts {
+    private static final Pattern URL_PATH = Pattern.compile("(?s)^([^/]*//[^/?#]*).*");
+
     private PrivateParts() {}
 
     /** Returns whether the group has anything private, sealed or not. */
@@ -70,6 +73,33 @@ public final class PrivateParts {
     /** Returns the group as others see it, which says whether anything is left out. */
     public static TaskGroup withheld(TaskGroup group) {
         return areIn(group) ? without(group).setWithheld(true).build() : group;
+    }
+
+    /** Returns the spec as others see it. It also lacks the reason for its type, and the paths of its webhooks, which are often keys. */
+    public static JobSpec withheld(JobSpec spec) {
+        JobSpec shown = withReason(withGroups(spec, PrivateParts::withheld), "");
+        if (spec.getNotifyList().stream()
+                .allMatch(one -> withheldUrl(one.getUrl()).equals(one.getUrl()))) {
+            return shown;
+        }
+        JobSpec.Builder cut = shown.toBuilder();
+        cut.getNotifyBuilderList().forEach(one -> one.setUrl(withheldUrl(one.getUrl())));
+        cut.getGroupsBuilderList().forEach(group -> group.setWithheld(true));
+        return cut.build();
+    }
+
+    /** Returns the URL of a webhook up to its host and port. */
+    public static String withheldUrl(String url) {
+        return URL_PATH.matcher(url).replaceFirst("$1");
+    }
+
+    /** Returns the spec with this reason for its type, or the same object if it has that. */
+    public static JobSpec withReason(JobSpec spec, String reason) {
+        return spec.getClassification().getReason().equals(reason)
+                ? spec
+                : spec.toBuilder()
+                        .setClassification(spec.getClassification().toBuilder().setReason(reason))
+                        .build();
     }
 
     /** Returns the spec with each group changed, or the same object if the function returns each group itself. */

@@ -157,6 +157,7 @@ class SealedJobsTest {
     @Tag("smoke")
     void aPlantedValueReachesOnlyItsOwnerAdminsAndItsTasks() throws Exception {
         String value = unique();
+        String hookKey = unique();
         long before;
         try (Api api = api("viewer")) {
             before = api.nodes().getRevision();
@@ -178,13 +179,13 @@ class SealedJobsTest {
                 resources: {cpu: 100m, memory: 64Mi}
                 env: {PLANTED: %s}
                 command: [sh, -c, 'printf %%s $0 | sha256sum; echo $PLANTED >&2; exit 1', %2$s]
-                """.formatted(webhook(), value));
+                """.formatted(webhook() + hookKey, value));
         succeed(alice, "job submit -f -", """
                 name: waits
                 held: true
                 image: /absent
-                command: ['true']
-                initContainers: [{name: fetch, command: [fetch, '%s'], env: {PLANTED: '%1$s'}}]
+                command: [python3, train-%1$s.py]
+                initContainers: [{name: fetch, command: [fetch, '%1$s'], env: {PLANTED: '%1$s'}}]
                 """.formatted(value));
         succeed(alice, "apply -f -", service("chat", value));
 
@@ -220,6 +221,12 @@ class SealedJobsTest {
                         .doesNotContain(value);
             }
         }
+        assertThat(alice.succeed("job get sweep -o json")).contains(hookKey);
+        assertThat(as(tokens.get("viewer"), Map.of()).succeed("job get sweep -o json"))
+                .contains("notify")
+                .doesNotContain(hookKey);
+        assertThat(alice.succeed("job get waits")).contains("recognized: runs train-");
+        assertThat(filesWith("train-", layout.config(0).dataDir())).isEmpty();
         assertThat(as(tokens.get("viewer"), Map.of()).succeed("job get waits -o yaml"))
                 .contains("withheld: true");
 

@@ -11,6 +11,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceVersion;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.PrivateParts;
@@ -26,7 +27,8 @@ import java.util.function.UnaryOperator;
  */
 @SuppressWarnings("ReferenceEquality") // Long lists and watches pass through here, and what is unchanged is not copied.
 public record SealedReplies(UnaryOperator<JobSpec> open) implements ServerInterceptor {
-    private static final NestedFields SPECS = new NestedFields(JobSpec.getDescriptor());
+    private static final NestedFields SPECS =
+            new NestedFields(JobSpec.getDescriptor(), WebhookDelivery.getDescriptor());
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -47,14 +49,15 @@ public record SealedReplies(UnaryOperator<JobSpec> open) implements ServerInterc
             }
             case Service service -> withFields(service, caller, service.getPrincipal());
             case ServiceVersion version -> withFields(version, caller, version.getPrincipal());
+            case WebhookDelivery call
+            when !Authorizer.mayUnseal(caller, call.getOwner(), false) ->
+                call.toBuilder().setUrl(PrivateParts.withheldUrl(call.getUrl())).build();
             default -> withFields(message, caller, owner);
         };
     }
 
     private JobSpec of(JobSpec spec, Identity caller, String owner) {
-        return Authorizer.mayUnseal(caller, owner, spec.getTrusted())
-                ? open.apply(spec)
-                : PrivateParts.withGroups(spec, PrivateParts::withheld);
+        return Authorizer.mayUnseal(caller, owner, spec.getTrusted()) ? open.apply(spec) : PrivateParts.withheld(spec);
     }
 
     private Message withFields(Message message, Identity caller, String owner) {

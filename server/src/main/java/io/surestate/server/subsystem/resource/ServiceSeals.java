@@ -32,7 +32,10 @@ record ServiceSeals(ClusterState state, JobSeals seals) {
             long revision = admitted.hasExpectedRevision()
                     ? admitted.getExpectedRevision()
                     : ResourceKinds.SERVICE.revision(stored);
-            return withGroups(admitted, stored.getTemplate())
+            JobSpec.Builder template = stored.getTemplate().toBuilder()
+                    .clearAnnotations()
+                    .addAllAnnotations(given.getTemplate().getAnnotationsList());
+            return withTemplate(admitted, template)
                     .setExpectedRevision(revision)
                     .build();
         }
@@ -46,22 +49,22 @@ record ServiceSeals(ClusterState state, JobSeals seals) {
                 .findFirst()
                 .orElseGet(() ->
                         seals.seal(state, given.getTemplate(), Callers.current().getPrincipal()));
-        return withGroups(admitted, sealed).build();
+        return withTemplate(
+                        admitted, given.getTemplate().toBuilder().clearGroups().addAllGroups(sealed.getGroupsList()))
+                .build();
     }
 
     /** A colleague who scales or restarts a service sends back what was withheld. That changes neither the groups nor the owner. */
     private static boolean isPresentVersion(Service given, Service stored) {
-        JobSpec seen = PrivateParts.withGroups(stored.getTemplate(), PrivateParts::withheld);
+        JobSpec seen = PrivateParts.withheld(stored.getTemplate());
         return given.getTemplate().getGroupsList().stream().anyMatch(TaskGroup::getWithheld)
                 && Services.restarts(
                         given,
                         Services.version(stored).toBuilder().setTemplate(seen).build());
     }
 
-    private static ConfigResource.Builder withGroups(ConfigResource resource, JobSpec source) {
-        ConfigResource.Builder changed = resource.toBuilder();
-        changed.getServiceBuilder().getTemplateBuilder().clearGroups().addAllGroups(source.getGroupsList());
-        return changed;
+    private static ConfigResource.Builder withTemplate(ConfigResource resource, JobSpec.Builder template) {
+        return resource.toBuilder().setService(resource.getService().toBuilder().setTemplate(template));
     }
 
     private static List<TaskGroup> withSortedVariables(JobSpec spec) {

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.secret;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.surestate.api.v1.Classification;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -17,6 +18,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -54,10 +56,20 @@ public final class JobSeals {
         if (!isOn(state)) {
             return spec;
         }
-        return PrivateParts.withGroups(spec, group -> PrivateParts.areIn(group) ? seal(group, owner) : group);
+        // The reason for a job's type quotes its script, so it is sealed too.
+        Classification reason = Classification.newBuilder()
+                .setReason(spec.getClassification().getReason())
+                .build();
+        JobSpec sealed =
+                PrivateParts.withGroups(spec, group -> PrivateParts.areIn(group) ? seal(group, reason, owner) : group);
+        return sealed.equals(spec) ? spec : PrivateParts.withReason(sealed, "");
     }
 
-    private TaskGroup seal(TaskGroup group, String owner) {
+    private TaskGroup seal(TaskGroup group, Classification reason, String owner) {
+        JobSpec parts = JobSpec.newBuilder()
+                .addGroups(PrivateParts.of(group))
+                .setClassification(reason)
+                .build();
         JobKey key = keyFile.keys()
                 .orElseThrow(() -> Refused.of(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
@@ -66,8 +78,7 @@ public final class JobSeals {
         return PrivateParts.without(group)
                 .setSealed(Sealed.newBuilder()
                         .setEncryptionKeyId(key.id())
-                        .setCiphertext(key.encrypt(
-                                CONTEXT, owner, PrivateParts.of(group).toByteArray()))
+                        .setCiphertext(key.encrypt(CONTEXT, owner, parts.toByteArray()))
                         .setKind(JobKind.fingerprintOfCommand(group)))
                 .build();
     }
@@ -79,18 +90,32 @@ public final class JobSeals {
 
     /** Returns the whole group, or nothing if this server lacks its key. */
     public Optional<TaskGroup> open(TaskGroup stored) {
-        if (!stored.hasSealed()) {
-            return Optional.of(stored);
-        }
-        return keys.find(stored.getSealed().getEncryptionKeyId())
-                .flatMap(key -> key.decrypt(CONTEXT, stored.getSealed().getCiphertext()))
-                .flatMap(plain -> Ciphers.parse(TaskGroup.parser(), plain))
-                .map(parts -> PrivateParts.joined(stored, parts));
+        return stored.hasSealed()
+                ? decrypt(stored).map(parts -> PrivateParts.joined(stored, parts.getGroups(0)))
+                : Optional.of(stored);
     }
 
     /** Returns the whole spec, in which a group is withheld if this server lacks its key. */
     public JobSpec open(JobSpec stored) {
-        return PrivateParts.withGroups(stored, group -> open(group).orElseGet(() -> PrivateParts.withheld(group)));
+        AtomicReference<String> reason =
+                new AtomicReference<>(stored.getClassification().getReason());
+        JobSpec spec = PrivateParts.withGroups(
+                stored,
+                group -> !group.hasSealed()
+                        ? group
+                        : decrypt(group)
+                                .map(parts -> {
+                                    reason.set(parts.getClassification().getReason());
+                                    return PrivateParts.joined(group, parts.getGroups(0));
+                                })
+                                .orElseGet(() -> PrivateParts.withheld(group)));
+        return PrivateParts.withReason(spec, reason.get());
+    }
+
+    private Optional<JobSpec> decrypt(TaskGroup stored) {
+        return keys.find(stored.getSealed().getEncryptionKeyId())
+                .flatMap(key -> key.decrypt(CONTEXT, stored.getSealed().getCiphertext()))
+                .flatMap(plain -> Ciphers.parse(JobSpec.parser(), plain));
     }
 
     /** Returns the whole job, or refuses it if this server lacks its key. */

@@ -123,7 +123,8 @@ function describe(job, topology) {
     'Priority': job.priority,
     'Attempt': job.status.attempt,
     'Labels': Object.entries(job.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
-    'Command': job.groups.map(({ name, command = [] }) =>
-      h('div', {}, job.groups.length > 1 && `${name}: `, h('code', {}, command.map(quoted).join(' ')))),
+    'Command': job.groups.map(({ name, command = [], withheld }) =>
+      h('div', {}, job.groups.length > 1 && `${name}: `, h('code', {}, command.map(quoted).join(' ')),
+        withheld && ' (only its owner and admins see the rest)')),
   });
 }
