@@ -133,6 +133,9 @@ public interface JobLimits {
 
     long STOP_GRACE_MILLIS_MAX = 3_600_000;
 
+    /** The {@code maxStopGrace} of a tenant that has none. */
+    long STOP_GRACE_LIMIT_MILLIS_DEFAULT = 120_000;
+
     /** Of {@code savesState.interval}. */
     long SAVE_INTERVAL_MILLIS_MIN = 1_000;
 

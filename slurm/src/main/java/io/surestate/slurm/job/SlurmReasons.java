@@ -16,6 +16,7 @@ final class SlurmReasons {
     static String of(WaitReason wait) {
         return switch (wait.getCode()) {
             case WAIT_CODE_HELD -> "JobHeldUser";
+            case WAIT_CODE_HELD_BY_OPERATOR -> "JobHeldAdmin";
             case WAIT_CODE_HELD_AFTER_PROLOG -> "launch failed requeued held";
             case WAIT_CODE_DEPENDENCY -> "Dependency";
             case WAIT_CODE_DEPENDENCY_NEVER_SATISFIED -> "DependencyNeverSatisfied";

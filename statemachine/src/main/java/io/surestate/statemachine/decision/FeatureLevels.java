@@ -349,6 +349,24 @@ public final class FeatureLevels {
     /** Jobs and services are stored with their commands and variables encrypted. */
     public static final int SEALED_JOBS = 14;
 
+    /** Quotas, class limits and reservations bind external schedulers without a setting. */
+    public static final int EXTERNAL_LIMITS_ALWAYS = 14;
+
+    /** Only an operator releases an operator's hold. */
+    public static final int OPERATOR_HOLDS = 14;
+
+    /** A tenant's limits can bound the grace periods of its jobs. */
+    public static final int GRACE_LIMITS = 14;
+
+    /** The built-in scheduler can preempt a replica that its service needs for {@code minReady}. */
+    public static final int BOUNDED_MIN_READY = 14;
+
+    /** A job with one GPU task gets an IMEX channel too. */
+    public static final int CHANNELS_FOR_ALL = 14;
+
+    /** A job that states no CPU keeps its learned cores when it gets its request back. */
+    public static final int KEPT_CORES = 14;
+
     /** A put can expect the values of objects that have no revision. */
     public static final int EXPECTED_VALUES = 14;
 
