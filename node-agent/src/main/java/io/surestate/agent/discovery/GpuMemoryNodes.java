@@ -40,7 +40,8 @@ public record GpuMemoryNodes(Path proc, Path sysfs) {
         return numaNodes(cpus -> !cpus.isEmpty());
     }
 
-    Set<Integer> all() {
+    /** Returns those of all GPUs. */
+    public Set<Integer> all() {
         return statusFiles().stream().flatMap(status -> of(status).stream()).collect(Collectors.toSet());
     }
 

@@ -59,7 +59,7 @@ public record ImexDevices(Path root) {
         }
         return major().stream()
                 .flatMap(major -> IntStream.range(0, count())
-                        .filter(channel -> channel != number(task))
+                        .filter(channel -> !hasChannel(task) || channel != number(task))
                         .mapToObj(channel -> new DeviceNode(false, major, channel)))
                 .toList();
     }
@@ -72,7 +72,7 @@ public record ImexDevices(Path root) {
     /** The file that the task finds in the directory that is {@linkplain #hiddenFrom hidden}. */
     public List<Path> shownTo(DesiredTask task, NodeSpec node) {
         Path own = file(number(task));
-        return confines(task, node) && Files.exists(own) ? List.of(own) : List.of();
+        return confines(task, node) && hasChannel(task) && Files.exists(own) ? List.of(own) : List.of();
     }
 
     private static boolean confines(DesiredTask task, NodeSpec node) {
@@ -109,6 +109,12 @@ public record ImexDevices(Path root) {
     /** Whether the driver has channels, and the file of channel 0 is missing. */
     public boolean lacksSharedChannel() {
         return !Files.exists(file(0)) && exist();
+    }
+
+    /** A task without devices gets none, not even channel 0. */
+    private static boolean hasChannel(DesiredTask task) {
+        return task.getAllocation().hasImexChannel()
+                || task.getAllocation().getClaim().getDevicesCount() > 0;
     }
 
     private static int number(DesiredTask task) {

@@ -59,7 +59,7 @@ public record Isolation(
                 processesMax,
                 RdmaAccess.of(RdmaPolicy.AUTO),
                 new GpuMemoryNodes(Path.of("/proc"), Path.of("/sys")),
-                false,
+                true,
                 ImexDevices.OF_THIS_NODE);
     }
 

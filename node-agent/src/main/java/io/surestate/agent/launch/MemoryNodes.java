@@ -5,6 +5,7 @@ import io.surestate.agent.environment.PooledVariables;
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import java.util.List;
@@ -24,20 +25,26 @@ record MemoryNodes(NodeSpec node, GpuMemoryNodes gpuMemory, boolean isolatesGpus
         List<Device> devices = ownAndPeers(task);
         NavigableSet<Integer> nodes =
                 task.getGroup().getResources().getNumaAligned() ? aligned(task, cores) : new TreeSet<>();
-        // A device that a plug-in lists without its address could be any of the GPUs.
-        if (nodes.isEmpty()
-                && isolatesGpus
-                && gpuMemory.exist()
-                && devices.stream().noneMatch(device -> device.getPciAddress().isEmpty())) {
+        if (nodes.isEmpty() && isolatesGpus && gpuMemory.exist()) {
             nodes.addAll(gpuMemory.withCpus());
             node.getNumaList().forEach(numa -> nodes.add(numa.getId()));
         }
         if (!nodes.isEmpty()) {
             PooledVariables.numaNode(task).ifPresent(nodes::add);
             // The driver allocates GPU memory from the kernel, which refuses a NUMA node outside the caller's cpuset.
-            devices.forEach(device -> nodes.addAll(gpuMemory.of(device)));
+            devices.forEach(device -> nodes.addAll(memoryOf(device)));
         }
         return nodes;
+    }
+
+    /** A GPU that a plug-in lists without its address could be any of those that no other device is. */
+    private Set<Integer> memoryOf(Device device) {
+        if (!device.getPciAddress().isEmpty() || device.getKind() != DeviceKind.DEVICE_KIND_GPU) {
+            return gpuMemory.of(device);
+        }
+        Set<Integer> unclaimed = new TreeSet<>(gpuMemory.all());
+        node.getDevicesList().forEach(other -> unclaimed.removeAll(gpuMemory.of(other)));
+        return unclaimed;
     }
 
     /** Returns those of its cores and of its expansion memory, or none if it has no cores. */

@@ -10,6 +10,7 @@ import io.surestate.agent.environment.RdmaPolicy;
 import io.surestate.agent.imex.ImexDevices;
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
@@ -82,7 +83,10 @@ class MemoryLimitsTest {
                 Files.writeString(directory.resolve("cpulist"), id < 2 ? id + "\n" : "\n");
             }
             for (int gpu = 0; gpu < 3; gpu++) {
-                node.addDevicesBuilder().setOrdinal(gpu).setPciAddress("000" + gpu + ":01:00.0");
+                node.addDevicesBuilder()
+                        .setKind(DeviceKind.DEVICE_KIND_GPU)
+                        .setOrdinal(gpu)
+                        .setPciAddress("000" + gpu + ":01:00.0");
                 Files.createDirectories(status(gpu).getParent());
                 Files.writeString(status(gpu), "Node: " + (2 + 8 * gpu) + "\nStatus: online\n");
             }
@@ -129,7 +133,7 @@ class MemoryLimitsTest {
         }
 
         @Test
-        void byDefaultOnlyAnAlignedTaskIsBound() {
+        void withoutIsolationOnlyAnAlignedTaskIsBound() {
             isolates = false;
             hold(1);
 
@@ -151,11 +155,27 @@ class MemoryLimitsTest {
         }
 
         @Test
-        void nothingIsBoundIfTheGpuIsUnknownOrTheDriverManagesItsMemory() throws IOException {
+        void aDeviceWithoutAnAddressOpensNoMemoryOfAKnownGpu() {
+            node.addDevicesBuilder().setOrdinal(3).setKind(DeviceKind.DEVICE_KIND_FPGA);
+            hold(3);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 34);
+
             hold(1);
             node.getDevicesBuilder(1).clearPciAddress();
-            assertThat(numaNodes(false)).isEmpty();
+            assertThat(numaNodes(false)).containsExactly(0, 1, 10, 34);
+        }
 
+        @Test
+        void aContainerIsBoundAsATaskOnTheHostIs() {
+            task.getGroupBuilder().setImage("/images/cuda");
+            assertThat(numaNodes(false)).containsExactly(0, 1, 34);
+
+            hold(2);
+            assertThat(numaNodes(false)).containsExactly(0, 1, 18, 34);
+        }
+
+        @Test
+        void nothingIsBoundIfTheDriverManagesTheMemory() throws IOException {
             hold(0);
             for (int gpu = 0; gpu < 3; gpu++) {
                 Files.delete(status(gpu));

@@ -158,6 +158,14 @@ class ImexTasksTest {
     }
 
     @Test
+    void aTaskWithoutDevicesOpensNoChannel() throws IOException {
+        DesiredTask.Builder task = task(0, "", script() + "; echo none").toBuilder();
+        task.getAllocationBuilder().getClaimBuilder().clearDevices();
+
+        assertThat(run(task.build(), Optional.empty())).isEqualTo("none");
+    }
+
+    @Test
     void aTaskOpensOnlyTheNamedChannelThatAnotherJobHasCreated() throws IOException {
         imex.create(5);
         DesiredTask.Builder member = task(5, "", script()).toBuilder();

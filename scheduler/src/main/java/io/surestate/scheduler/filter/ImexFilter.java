@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A job with several GPU tasks stays off the nodes on which it can get no IMEX channel.
+ * A job with GPUs stays off the nodes on which it can get no IMEX channel.
  *
  * @param domains the NVLink domain of each such node, by the node's name
  */

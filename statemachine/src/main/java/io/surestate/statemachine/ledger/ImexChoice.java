@@ -46,7 +46,7 @@ final class ImexChoice {
                         ? entry.job().getSpec().getImexChannel()
                         : "");
         if (!txn.hasLevel(FeatureLevels.IMEX_CHANNELS)
-                || !ImexChannels.areNeededBy(entry.job().getSpec())) {
+                || !ImexChannels.areNeededBy(txn.state(), entry.job().getSpec())) {
             return choice;
         }
         ClusterState state = txn.state();

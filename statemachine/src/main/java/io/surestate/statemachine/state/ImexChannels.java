@@ -20,20 +20,21 @@ import java.util.TreeMap;
 
 /**
  * Says which IMEX channels are taken. A channel is part of each GPU allocation of its job in a {@linkplain #scope scope}, so
- * it is free again with the last of them. Channel 0 is never taken: all other GPU tasks share it. Pure.
+ * it is free again with the last of them. Channel 0 is never taken: it is for the tasks on nodes that can assign no other. Pure.
  */
 public final class ImexChannels {
     public static final int SHARED = 0;
 
     private ImexChannels() {}
 
-    /** Whether the job names a channel, or its GPU tasks can come to lie on several nodes, at its start or by growth. */
-    public static boolean areNeededBy(JobSpec spec) {
+    /** Returns whether the job names a channel or has GPU tasks. Below {@link FeatureLevels#CHANNELS_FOR_ALL}, it must have several. */
+    public static boolean areNeededBy(ClusterState state, JobSpec spec) {
         int tasks = 0;
         for (TaskGroup group : spec.getGroupsList()) {
             tasks += areUsedBy(group) ? group.getCount() : 0;
         }
-        return tasks > 1 || !spec.getImexChannel().isEmpty();
+        int fewest = state.meta().getFeatureLevel() >= FeatureLevels.CHANNELS_FOR_ALL ? 1 : 2;
+        return tasks >= fewest || !spec.getImexChannel().isEmpty();
     }
 
     /** Returns who owns the job's channels. That is the job, or all jobs of its tenant that name the same channel. */

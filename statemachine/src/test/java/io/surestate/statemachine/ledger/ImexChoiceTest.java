@@ -48,6 +48,18 @@ class ImexChoiceTest extends ImexCluster {
     }
 
     @Test
+    void jobsWithOneGpuTaskShareNoChannel() {
+        cluster.run(Commands.raiseLevel(FeatureLevels.CHANNELS_FOR_ALL - 1));
+        node("n1", 4, "a", 8);
+        assertThat(numbers(start("earlier", gpus(1)))).containsExactly("n1:0");
+
+        cluster.run(Commands.raiseLevel(FeatureLevels.CHANNELS_FOR_ALL));
+        assertThat(numbers(start("first", gpus(1)))).containsExactly("n1:1");
+        assertThat(numbers(start("second", gpus(1)))).containsExactly("n1:2");
+        assertThat(numbers(start("cpu", Commands.gang(1, 10, 1)))).containsExactly("n1:0");
+    }
+
+    @Test
     void aChannelIsFreeOnlyWhenTheLastTaskOfAnEvictedJobHasEnded() {
         raiseLevel();
         node("n1", 8, "a", 2);

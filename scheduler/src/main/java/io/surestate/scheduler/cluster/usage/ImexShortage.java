@@ -52,7 +52,7 @@ public final class ImexShortage {
      * none.
      */
     public Optional<ImexFilter> filterFor(ClusterState state, Job job) {
-        if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(job.getSpec())) {
+        if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(state, job.getSpec())) {
             return Optional.empty();
         }
         if (filterAtRevision != state.revision()) {
@@ -83,7 +83,7 @@ public final class ImexShortage {
      * Narrows the scope for a running job, whose new tasks must use the channel that it already has in their domain.
      */
     public NodeScope narrowForGrowth(ClusterState state, JobEntry entry, NodeScope scope) {
-        if (!ImexChannels.areNeededBy(entry.job().getSpec())) {
+        if (!ImexChannels.areNeededBy(state, entry.job().getSpec())) {
             return scope;
         }
         if (NamedChannels.isMember(entry.job())) {
@@ -127,7 +127,8 @@ public final class ImexShortage {
 
     private boolean mayTakeLastChannel(ClusterState state, GangPlacement last, int gangs) {
         return state.job(last.getJobUid())
-                        .filter(entry -> ImexChannels.areNeededBy(entry.job().getSpec()))
+                        .filter(entry ->
+                                ImexChannels.areNeededBy(state, entry.job().getSpec()))
                         .isPresent()
                 && last.getPlacementsList().stream()
                         .flatMap(task -> state.node(task.getNode()).stream())

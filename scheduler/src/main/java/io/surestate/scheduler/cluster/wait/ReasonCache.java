@@ -7,7 +7,6 @@ import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.filter.FileSystemFilter;
 import io.surestate.scheduler.filter.NamedChannelFilter;
-import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,6 @@ public final class ReasonCache {
             FileSystemFilter.Needs files,
             String exclusiveFor,
             SearchFailure failure,
-            boolean needsChannel,
             NamedChannelFilter channel) {
         static Request of(PendingJobs.Entry entry, SearchFailure failure) {
             RequestClass.Key key = entry.requests().key;
@@ -54,7 +52,6 @@ public final class ReasonCache {
                     key.files(),
                     entry.requests().exclusive ? key.tenant() + " " + key.qos() : "",
                     failure,
-                    ImexChannels.areNeededBy(entry.job().getSpec()),
                     key.channel());
         }
     }
