@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
         description =
-                "Show or set the starvation limit of the queue, the wait for one domain, the minimum run time, the settings of fair share and limits on external schedulers.",
+                "Show or set the starvation limit of the queue, the wait for one domain, the minimum run time and the settings of fair share.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -73,15 +73,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
     private Optional<Truth> userFairShare = Optional.empty();
 
-    @Option(
-            names = "--limit-external-schedulers",
-            arity = "1",
-            converter = Truth.Converter.class,
-            paramLabel = "true|false",
-            description =
-                    "Whether the plans of external schedulers must obey quotas, class limits and reservations. A new cluster has false.")
-    private Optional<Truth> limitExternalSchedulers = Optional.empty();
-
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -95,14 +86,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
     @Override
     protected int execute(Session session) {
 
-        if (Stream.of(
-                        starvationLimit,
-                        halfLife,
-                        domainWait,
-                        maxDomainWait,
-                        minRunTime,
-                        userFairShare,
-                        limitExternalSchedulers)
+        if (Stream.of(starvationLimit, halfLife, domainWait, maxDomainWait, minRunTime, userFairShare)
                 .anyMatch(Optional::isPresent)) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
@@ -111,7 +95,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
             maxDomainWait.ifPresent(
                     text -> changed.setMaxDomainWaitMillis(Times.domainWaitMillis("--max-domain-wait", text)));
             minRunTime.ifPresent(text -> changed.setMinRunMillis(Times.minRunMillis("--min-run-time", text)));
-            limitExternalSchedulers.map(Truth.TRUE::equals).ifPresent(changed::setLimitExternalSchedulers);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -144,9 +127,6 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                                 ? ""
                                                 : Quantity.formatDuration(settings.getMinRunMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
-                                .pair(
-                                        "Limits on external schedulers:",
-                                        settings.getLimitExternalSchedulers() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
     }

@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.cli.CommandRun;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class QueueSettingsCommandTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"--user-fair-share", "--limit-external-schedulers"})
-    void anEmptyValueIsNotFalse(String option) {
-        CommandRun run = CommandRun.of(Map.of(), "", "cluster", "queue", option, "");
+    @Test
+    void anEmptyValueIsNotFalse() {
+        CommandRun run = CommandRun.of(Map.of(), "", "cluster", "queue", "--user-fair-share", "");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains(option, "true or false");
+        assertThat(run.err()).contains("--user-fair-share", "true or false");
     }
 }

@@ -74,7 +74,6 @@ class LedgerLimitsTest {
         TestCluster test = workload.cluster;
         Set<String> seen = new TreeSet<>();
         test.observer = plan -> acceptsAsExternal(test, plan, seen);
-        put(test, "queuesettings {name: 'cluster' limit_external_schedulers: true}");
         put(
                 test,
                 "reservation {name: 'r' nodes: 'h-0' tenants: '%s' start_millis: %d duration_millis: %d %s}"

@@ -37,7 +37,7 @@ final class ExternalLimits {
     }
 
     /**
-     * Empty without the setting, and for the built-in scheduler. That is the only caller without a tenant; the name in a plan proves
+     * Empty if no limit can apply, and for the built-in scheduler. That is the only caller without a tenant; the name in a plan proves
      * nothing.
      *
      * @param holdMillis for how long the command holds its allocations; 0 = it binds or nominates them

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import com.google.protobuf.Message;
 import io.surestate.api.JobClasses;
 import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
@@ -9,6 +10,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Tenant;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,11 +23,14 @@ import org.pcollections.TreePSet;
 
 /**
  * What tenants, jobs and the holders of class limits use, in the resources of quotas. It is derived from the allocations and is not
- * stored, and it is kept only while limits apply to external schedulers. Immutable.
+ * stored, and it is kept only while there can be a limit on external schedulers. Immutable.
  */
 public final class QuotaTable {
     static final QuotaTable DISABLED =
             new QuotaTable(false, new QuotaMeter(List.of()), TreePMap.empty(), TreePMap.empty());
+
+    private static final List<KindCase> LIMITING_KINDS =
+            List.of(KindCase.TENANT, KindCase.JOBCLASS, KindCase.RESERVATION, KindCase.MAINTENANCE);
 
     private static final int ACCOUNT_HEAP_BYTES = 640;
 
@@ -62,7 +67,11 @@ public final class QuotaTable {
     }
 
     private static boolean isWanted(ClusterState state) {
-        return state.meta().getQueueSettings().getLimitExternalSchedulers();
+        if (state.meta().getFeatureLevel() < FeatureLevels.EXTERNAL_LIMITS_ALWAYS) {
+            return state.meta().getQueueSettings().getLimitExternalSchedulers();
+        }
+        return LIMITING_KINDS.stream()
+                .anyMatch(kind -> !state.resources().of(kind, Message.class).isEmpty());
     }
 
     /** Counts everything. */
@@ -133,9 +142,12 @@ public final class QuotaTable {
 
     /** The table after a change that led from one state to the other. */
     QuotaTable after(Change change, ClusterState before, ClusterState after) {
+        if (enabled != isWanted(after)) {
+            return of(after);
+        }
         if (change instanceof Change.MetaPut) {
-            boolean same = enabled == isWanted(after)
-                    && before.meta().getAcceleratorsList().equals(after.meta().getAcceleratorsList());
+            boolean same =
+                    before.meta().getAcceleratorsList().equals(after.meta().getAcceleratorsList());
             return same ? this : of(after);
         }
         if (change instanceof Change.AllocationPut put) {

@@ -158,6 +158,31 @@ class ExternalLimitsTest {
     }
 
     @Test
+    void atTheNewestLevelLimitsBindWithoutTheSetting() {
+        limit(false);
+        accepted(commit(gpu("a", 0)));
+        cluster.run(Commands.raiseLevel(FeatureLevels.EXTERNAL_LIMITS_ALWAYS));
+        assertThat(cluster.state().quotas().isEnabled()).as("without any limit").isFalse();
+
+        reserve(HOUR, "");
+        reserved(commit(gpu("b", 1)));
+
+        quota(1);
+        overQuota(commit(named("c", on(cluster, "n2", device(0)))));
+    }
+
+    @Test
+    void raisingTheLevelCountsWhatWasAllocatedBeforeIt() {
+        limit(false);
+        quota(1);
+        accepted(commit(gpu("a", 0), gpu("b", 1)));
+
+        cluster.run(Commands.raiseLevel(FeatureLevels.EXTERNAL_LIMITS_ALWAYS));
+
+        assertThat(overQuota(commit(gpu("c", 2))).getMessage()).contains("with 2 in use");
+    }
+
+    @Test
     void theSettingCountsWhatWasAllocatedBeforeIt() {
         limit(false);
         quota(1);

@@ -17,6 +17,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.value.Ids;
 import java.util.Collections;
@@ -48,7 +49,8 @@ public final class LimitRules {
             if (change instanceof Change.AllocationPut put
                     && external.remove(put.allocation().getId())
                     && put.allocation().getEpoch() == applied.revision()
-                    && meta.getQueueSettings().getLimitExternalSchedulers()) {
+                    && (meta.getFeatureLevel() >= FeatureLevels.EXTERNAL_LIMITS_ALWAYS
+                            || meta.getQueueSettings().getLimitExternalSchedulers())) {
                 Optional<String> problem = problem(put.allocation());
                 if (problem.isPresent()) {
                     return Optional.of("limits at " + applied.revision() + ": "

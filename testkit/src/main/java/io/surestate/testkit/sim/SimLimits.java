@@ -10,7 +10,10 @@ import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.server.api.Authorizer;
 import io.surestate.statemachine.resource.ResourceKinds;
 
-/** Switches the limits on external schedulers on and off, and keeps changing a quota and a reservation. Not thread-safe. */
+/**
+ * Keeps changing a quota and a reservation, and the setting that decides below feature level 14 whether they bind external schedulers.
+ * Not thread-safe.
+ */
 final class SimLimits {
     private static final String TENANT = Authorizer.DEFAULT_TENANT;
     private static final int PAUSE_MILLIS = 3_000;

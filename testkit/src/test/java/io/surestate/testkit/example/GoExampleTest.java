@@ -76,7 +76,6 @@ class GoExampleTest {
                     layout.endpoint(0).toString());
             try {
                 ssctl.succeed("tenant create default --max gpu=8");
-                ssctl.succeed("cluster queue --limit-external-schedulers true");
                 api.submit(job("small", 1));
                 api.submit(job("large", 2));
                 awaitSuccess(api, "small", log);

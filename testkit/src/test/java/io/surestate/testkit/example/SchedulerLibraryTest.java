@@ -8,9 +8,6 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListHistoryRequest;
-import io.surestate.api.v1.QueueSettings;
-import io.surestate.api.v1.SchedulingGrpc;
-import io.surestate.api.v1.SetQueueSettingsRequest;
 import io.surestate.api.v1.Task;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
@@ -148,13 +145,6 @@ class SchedulerLibraryTest extends SchedulerFixture {
         List<String> command = library.bestFit();
         startServers(1);
         List<String> nodes = startNodes(4);
-        api.client()
-                .call(
-                        SchedulingGrpc.getSetQueueSettingsMethod(),
-                        SetQueueSettingsRequest.newBuilder()
-                                .setSettings(QueueSettings.newBuilder().setLimitExternalSchedulers(true))
-                                .build(),
-                        SOON);
         ssctl("reservation create firmware --duration 1d --nodes " + String.join(",", nodes.subList(0, 3)));
         ssctl("tenant create small --max gpu=4");
         String over = submit("over", "tenant: small", WHOLE_NODE + ", " + BRIEFLY);

@@ -59,10 +59,10 @@ class ExternalLimitsProcessTest {
             ssctl.succeed("tenant create default --max gpu=1");
             ssctl.succeed("reservation create nightly --nodes " + reserved
                     + " --start 2031-01-31T22:00 --duration 8h --repeat daily --time-zone Europe/Berlin");
-            assertThat(ssctl.run("apply -f -", "queuesettings: {limitExternalSchedulers: true}")
-                            .err())
-                    .isEmpty();
-            assertThat(ssctl.succeed("cluster queue")).containsPattern("Limits on external schedulers: +on");
+            // Files of 0.8.0 may have the setting, which has no effect.
+            assertThat(ssctl.run("apply -f -", "queuesettings: {limitExternalSchedulers: false}")
+                            .exitCode())
+                    .isZero();
 
             assertThat(ssctl.run("plan commit -f -", plan("a", node.apply(reserved), 0))
                             .out())
@@ -89,7 +89,8 @@ class ExternalLimitsProcessTest {
                                 .contains("QUOTA", "1 more, with 1 in use"));
             }
 
-            ssctl.succeed("cluster queue --limit-external-schedulers false");
+            ssctl.succeed("tenant set default --max none");
+            ssctl.succeed("delete reservation nightly");
             Supplier<String> intruder = () -> plan("b", node.apply(reserved), 1);
             await().atMost(SOON).until(() -> ssctl.run("plan commit -f -", intruder.get()), run -> run.exitCode() == 0);
         }

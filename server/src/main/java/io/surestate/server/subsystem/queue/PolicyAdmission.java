@@ -69,6 +69,7 @@ final class PolicyAdmission {
         Problems.require(DomainWaits.maxProblem(requested.getMaxDomainWaitMillis()));
         Problems.require(MinRunTimes.problem(requested.getMinRunMillis()));
         return requested.toBuilder()
+                .clearLimitExternalSchedulers()
                 .clearStrictSlurm()
                 .clearSlurmEdition()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())

@@ -3,11 +3,9 @@ package io.surestate.server.api.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Recurrence;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import java.time.Instant;
 import java.util.List;
@@ -39,11 +37,7 @@ class WindowStartsTest {
                 .setRepeat(Recurrence.RECURRENCE_DAILY)
                 .setTimeZone("Europe/Berlin");
         cluster.apply(Envelope.newBuilder().setPutResources(put));
-        assertThat(startsOn("n1")).isEmpty();
 
-        cluster.apply(Envelope.newBuilder()
-                .setSetQueueSettings(SetQueueSettings.newBuilder()
-                        .setSettings(QueueSettings.newBuilder().setLimitExternalSchedulers(true))));
         assertThat(startsOn("n1")).containsExactly(Instant.parse("2031-07-01T20:00:00Z"));
         assertThat(startsOn("n2")).isEmpty();
     }
