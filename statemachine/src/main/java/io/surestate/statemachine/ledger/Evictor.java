@@ -6,6 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.Job;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.Gang;
@@ -45,17 +46,24 @@ final class Evictor {
                 && !AllocationStates.isSpare(found.get())) {
             refuse(ConflictKind.CONFLICT_KIND_TAKEN, ref, "HELD", "no hold; it ends by its owner or in time");
         } else {
-            evict(found.get(), reason(eviction));
+            evict(found.get(), reason(eviction), ignoresMinReady(eviction));
         }
     }
 
-    private void evict(Allocation allocation, String reason) {
+    /** The built-in scheduler is the only caller without a tenant. */
+    private boolean ignoresMinReady(Eviction eviction) {
+        return eviction.getIgnoreMinReady()
+                && commitContext.caller().tenant().isEmpty()
+                && txn.hasLevel(FeatureLevels.BOUNDED_MIN_READY);
+    }
+
+    private void evict(Allocation allocation, String reason, boolean ignoresMinReady) {
         switch (allocation.getState()) {
             case ALLOCATION_STATE_HELD -> txn.release(allocation, StoredText.SPARE_EVICTED.in(txn) + reason);
             case ALLOCATION_STATE_NOMINATED -> Nominations.withdraw(txn, allocation, reason);
             case ALLOCATION_STATE_BOUND -> {
                 if (allocation.hasTask()) {
-                    preempt(allocation, reason);
+                    preempt(allocation, reason, ignoresMinReady);
                 } else {
                     txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, "evicted: " + reason);
                 }
@@ -66,10 +74,10 @@ final class Evictor {
         }
     }
 
-    private void preempt(Allocation allocation, String reason) {
+    private void preempt(Allocation allocation, String reason, boolean ignoresMinReady) {
         Job victim =
                 txn.state().job(allocation.getTask().getJobUid()).orElseThrow().job();
-        if (conflicts.mayStop(victim)) {
+        if (ignoresMinReady || conflicts.mayStop(victim)) {
             gang.preempt(txn, allocation.getTask(), reason);
         }
     }

@@ -2,6 +2,7 @@ package io.surestate.testkit.check;
 
 import io.surestate.api.Services;
 import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -21,9 +22,11 @@ import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.state.Change;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -40,12 +43,21 @@ public final class ServiceRules {
 
     private final Map<String, Node> nodes = new TreeMap<>();
 
+    /** The allocations that the present entry evicts for a job or a reservation that has waited long enough for minReady. */
+    private final Set<String> forced = new HashSet<>();
+
     /** Checks the next entry and its result. */
     public Optional<String> add(CommittedEntry committed, AppliedEntry applied) {
         List<Envelope> commands =
                 committed.entry().map(LogEntry::getCommandsList).orElse(List.of());
         List<String> problems = new ArrayList<>();
+        forced.clear();
         for (int at = 0; at < commands.size(); at++) {
+            commands.get(at).getCommitPlan().getPlan().getGangsList().stream()
+                    .filter(gang -> !jobs.containsKey(gang.getJobUid()))
+                    .flatMap(gang -> gang.getEvictionsList().stream())
+                    .filter(Eviction::getIgnoreMinReady)
+                    .forEach(eviction -> forced.add(eviction.getAllocation().getId()));
             if (commands.get(at).hasReconcileService()
                     && !applied.outcomes().get(at).hasRejected()) {
                 step(commands.get(at).getReconcileService()).ifPresent(problems::add);
@@ -102,8 +114,9 @@ public final class ServiceRules {
         long before = ready(service);
         jobs.put(job.getUid(), job);
         EndCode code = job.getStatus().getTermination().getCode();
-        boolean voluntary =
-                (code == EndCode.END_CODE_PREEMPTED || code == EndCode.END_CODE_MOVED) && !hasDrainDeadline(job);
+        boolean voluntary = (code == EndCode.END_CODE_PREEMPTED || code == EndCode.END_CODE_MOVED)
+                && !hasDrainDeadline(job)
+                && tasksOf(job.getUid()).noneMatch(task -> forced.contains(task.getAllocationId()));
         long after = ready(service);
         return Optional.of(job.getName() + " is stopped (" + job.getStatus().getReason() + ") with " + after
                         + " left ready")

@@ -10,7 +10,7 @@ import org.pcollections.TreePMap;
 
 /**
  * The preemptions that wait for the {@code minReady} of services. The service controller starts further replicas for them, after which
- * they go ahead. Immutable.
+ * they go ahead. {@link MinReadyWaits} bounds the wait. Immutable.
  *
  * @param byJob maps the uid of each waiting job to the number of ready replicas that it would preempt of each service
  */
@@ -39,12 +39,14 @@ public record BlockedPreemptions(TreePMap<String, Map<String, Integer>> byJob) {
      * Explains why the job's preemption is blocked, if it is. The text names a service only to those who may read it.
      */
     public Optional<String> reason(Job job) {
-        return Optional.ofNullable(byJob.get(job.getUid())).map(shortfalls -> {
-            String key = shortfalls.keySet().iterator().next();
-            boolean visible = job.getPrincipal().equals(Roles.ANONYMOUS)
-                    || Services.tenantOf(key).equals(Optional.of(job.getTenant()));
-            return "it preempts replicas of " + (visible ? "service " + key : "another tenant's service")
-                    + " once their replacements are ready (minReady)";
-        });
+        return Optional.ofNullable(byJob.get(job.getUid())).map(shortfalls -> describe(job, shortfalls));
+    }
+
+    static String describe(Job job, Map<String, Integer> shortfalls) {
+        String key = shortfalls.keySet().iterator().next();
+        boolean visible = job.getPrincipal().equals(Roles.ANONYMOUS)
+                || Services.tenantOf(key).equals(Optional.of(job.getTenant()));
+        return "it preempts replicas of " + (visible ? "service " + key : "another tenant's service")
+                + " once their replacements are ready (minReady)";
     }
 }

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.calendar.ReservationCalendar;
@@ -27,7 +28,7 @@ final class Intruders {
 
     private Intruders() {}
 
-    /** Returns the evictions, as far as the budgets of the services allow them. */
+    /** Returns the evictions, as far as the budgets of the services allow them or have had their time. */
     static List<GangPlacement> evict(UsageTracker tracker, ReservationCalendar calendar, DisruptionBudgets budgets) {
         ClusterState state = tracker.state();
         Map<String, Intruder> intruders = new TreeMap<>();
@@ -57,14 +58,16 @@ final class Intruders {
             }
             List<Allocation> allocations = new GangParts(state, victim.get())
                     .endingWith(intruder.getValue().allocations());
+            Window window = intruder.getValue().window();
+            boolean forced = victim.get().job().hasReplicaOf() && MinReadyWaits.end(state, window) <= calendar.now();
             if (!allocations.isEmpty()
-                    && budgets.take(victim.get().job())
+                    && (budgets.take(victim.get().job()) || forced)
                     && evictions + allocations.size() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 evictions += allocations.size();
+                List<Eviction> ofVictim =
+                        JobFacts.evictions(allocations, "reservation " + window.name() + " has begun");
                 gangs.add(GangPlacement.newBuilder()
-                        .addAllEvictions(JobFacts.evictions(
-                                allocations,
-                                "reservation " + intruder.getValue().window().name() + " has begun"))
+                        .addAllEvictions(forced ? MinReadyWaits.forced(ofVictim) : ofVictim)
                         .build());
             }
         }

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
+import io.surestate.api.Services;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
@@ -42,7 +43,7 @@ public final class PreemptionObstacles {
     /**
      * What keeps a job from preempting.
      *
-     * @param until the timestamp at which the minimum run times in its way are over, if those are the obstacle
+     * @param until the timestamp at which the obstacle ends, if it is a minimum run time or the {@code minReady} of a service
      */
     public record Obstacle(String text, OptionalLong until) {}
 
@@ -108,8 +109,10 @@ public final class PreemptionObstacles {
             List<RunningGang> gangs = running.list(now);
             FutureViews future = future();
             PreemptionPlan plan = new PreemptionPlan(tracker, gangs, future, scheduler, scheduler);
-            if (canPreempt(plan, now)) {
-                return Optional.empty();
+            Optional<Obstacle> replicas =
+                    gangs.stream().anyMatch(gang -> gang.job.hasReplicaOf()) ? minReady(plan) : Optional.empty();
+            if (replicas.isPresent() || canPreempt(plan, now)) {
+                return replicas;
             }
             return minimumRunTime(plan, gangs)
                     .or(() -> uncovered().or(() -> protectedJobs(future, gangs)).map(this::lasting));
@@ -147,6 +150,25 @@ public final class PreemptionObstacles {
                     .anyMatch(rights -> new VictimSearch(plan, rights, new VictimTrials(plan, rights, open, claimant))
                             .anyPlacement()
                             .isPresent());
+        }
+
+        private Optional<Obstacle> minReady(PreemptionPlan plan) {
+            ClaimSearch search = new ClaimSearch(open, claimant, least, tracker.usage());
+            if (search.find(plan).isPresent() || search.shortfalls().isEmpty()) {
+                return Optional.empty();
+            }
+            String text = BlockedPreemptions.describe(job, search.shortfalls());
+            long end = MinReadyWaits.end(tracker.state(), job);
+            boolean ends = end > now
+                    && end != Long.MAX_VALUE
+                    && search.shortfalls().keySet().stream()
+                            .noneMatch(key -> Services.tenantOf(key).equals(Optional.of(job.getTenant())));
+            return Optional.of(
+                    ends
+                            ? new Obstacle(
+                                    text + ", and at the latest at " + Instant.ofEpochSecond(end / 1_000),
+                                    OptionalLong.of(end))
+                            : new Obstacle(text, OptionalLong.empty()));
         }
 
         private Optional<Obstacle> minimumRunTime(PreemptionPlan plan, List<RunningGang> gangs) {

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
@@ -155,10 +156,12 @@ final class PreemptionPlan {
                     || preemption.rights().takesByClass(victim);
             List<Allocation> evicted = victims.evicted(victim);
             ended.addAll(evicted);
-            gang.addAllEvictions(JobFacts.evictions(
+            List<Eviction> ofVictim = JobFacts.evictions(
                     evicted,
                     (byPriority ? "higher priority of " : "borrowed quota reclaimed for ")
-                            + JobFacts.nameFor(victim.job, claimant.job())));
+                            + JobFacts.nameFor(victim.job, claimant.job()));
+            gang.addAllEvictions(
+                    preemption.rights().overridesMinReady(victim) ? MinReadyWaits.forced(ofVictim) : ofVictim);
         }
         if (evictions + ended.size() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX
                 || placements + gang.getPlacementsCount() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {

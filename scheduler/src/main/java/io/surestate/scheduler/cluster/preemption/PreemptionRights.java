@@ -149,6 +149,16 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                 });
     }
 
+    /** Returns whether the job has waited long enough for the {@code minReady} of other tenants' services. */
+    boolean overridesMinReady() {
+        return MinReadyWaits.end(tracker.state(), job) <= Math.min(now, Long.MAX_VALUE - 1);
+    }
+
+    /** Returns whether the gang is a replica that the job takes whatever the {@code minReady} of its service. */
+    boolean overridesMinReady(RunningGang gang) {
+        return gang.job.hasReplicaOf() && !gang.job.getTenant().equals(job.getTenant()) && overridesMinReady();
+    }
+
     /** Counts the first tasks of a gang that would have the level. */
     int covered(List<Placement> tasks, TenantUsage before) {
         if (level == 0) {

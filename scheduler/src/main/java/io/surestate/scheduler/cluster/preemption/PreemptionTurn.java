@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -46,7 +47,7 @@ final class PreemptionTurn implements QueueVisitor {
     private final FailedClaims failed;
     private final DeferredReclaims deferred;
     private final Supplier<PreemptionPlan> planning;
-    private final BiConsumer<String, Map<String, Integer>> blocked;
+    private final BiConsumer<Job, Map<String, Integer>> blocked;
     private final FairShare shares;
     private final Set<String> uids = new LinkedHashSet<>();
     private final List<PlannedGang> started = new ArrayList<>();
@@ -62,7 +63,7 @@ final class PreemptionTurn implements QueueVisitor {
 
     /**
      * @param planning begins the plan, which costs time, once a claimant has a right to preempt
-     * @param blocked takes the uid of each job that was tried, with the replicas for which it waits
+     * @param blocked takes each job that was tried, with the replicas for which it waits
      */
     PreemptionTurn(
             OpenNodes open,
@@ -71,7 +72,7 @@ final class PreemptionTurn implements QueueVisitor {
             FailedClaims failed,
             DeferredReclaims deferred,
             Supplier<PreemptionPlan> planning,
-            BiConsumer<String, Map<String, Integer>> blocked) {
+            BiConsumer<Job, Map<String, Integer>> blocked) {
         this.tracker = open.tracker();
         this.open = open;
         this.signals = signals;
@@ -214,7 +215,7 @@ final class PreemptionTurn implements QueueVisitor {
         Optional<Preemption> found =
                 search.find(begun).filter(wanted).map(mildest -> search.nearData(begun, mildest, signals));
         searches += search.searches();
-        blocked.accept(job.getUid(), found.isPresent() ? Collections.emptyMap() : search.shortfalls());
+        blocked.accept(job, found.isPresent() ? Collections.emptyMap() : search.shortfalls());
         if (found.isPresent() && begun.add(claimant, found.get())) {
             return Optional.of(added(job, begun.gangs()));
         }
@@ -243,9 +244,11 @@ final class PreemptionTurn implements QueueVisitor {
         ClusterState state = tracker.state();
         uids.add(job.getUid());
         open = open.without(job.getUid());
-        // A gang that grows or restarts ends the plan, since a later claimant could preempt it.
+        // A gang that grows or restarts ends the plan, since a later claimant could preempt it. So does one that may
+        // take a service below its minReady, which the budgets would hold against all later claimants.
         full = gangs.size() >= GANGS_MAX
                 || searches * tracker.nodes().size() > NODE_VISITS_MAX
+                || gang.getEvictionsList().stream().anyMatch(Eviction::getIgnoreMinReady)
                 || tracker.imex().endsPlan(state, gang, gangs.size())
                 || pending.endsPlan(job, uids::contains, open.calendar().now())
                 || job.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;

@@ -15,6 +15,7 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ public final class Preemptor {
     private Optional<FutureViews> views = Optional.empty();
     private BlockedPreemptions blocked = BlockedPreemptions.NONE;
     private long protectedUntil = Long.MAX_VALUE;
+    private long blockedUntil = Long.MAX_VALUE;
 
     /**
      * The result of a turn.
@@ -63,15 +65,16 @@ public final class Preemptor {
         deferred.found(uid, Optional.empty());
     }
 
-    /** Returns the timestamp at which the next minimum run time ends that may be in a claimant's way, or {@link Long#MAX_VALUE}. */
+    /** Returns the timestamp at which the next minimum run time or wait for {@code minReady} ends that may be in a claimant's way, or {@link Long#MAX_VALUE}. */
     public long protectedUntil() {
-        return protectedUntil;
+        return Math.min(protectedUntil, blockedUntil);
     }
 
-    /** Has all claimants searched again if a minimum run time has ended by this timestamp. */
+    /** Has all claimants searched again if such a time has ended by this timestamp. */
     public void endProtection(long now) {
-        if (protectedUntil <= now) {
+        if (protectedUntil() <= now) {
             protectedUntil = Long.MAX_VALUE;
+            blockedUntil = Long.MAX_VALUE;
             tracker.released();
         }
     }
@@ -81,7 +84,23 @@ public final class Preemptor {
         DisruptionBudgets budgets = new DisruptionBudgets(tracker.state());
         List<GangPlacement> gangs = Intruders.evict(tracker, calendar, budgets);
         blocked = blocked.with(BlockedPreemptions.RESERVATIONS, budgets.shortfalls());
+        if (!budgets.shortfalls().isEmpty()) {
+            calendar.active().forEach(window -> blockUntil(MinReadyWaits.end(tracker.state(), window), calendar.now()));
+        }
         return gangs;
+    }
+
+    private void block(Job job, Map<String, Integer> shortfalls, long now) {
+        blocked = blocked.with(job.getUid(), shortfalls);
+        if (!shortfalls.isEmpty()) {
+            blockUntil(MinReadyWaits.end(tracker.state(), job), now);
+        }
+    }
+
+    private void blockUntil(long end, long now) {
+        if (end > now) {
+            blockedUntil = Math.min(blockedUntil, end);
+        }
     }
 
     /** Makes room for the first of these gangs that lack tasks for a restart in place, or else for queued jobs. */
@@ -153,7 +172,7 @@ public final class Preemptor {
                 failed,
                 deferred,
                 () -> plan(open.calendar().now()),
-                (uid, shortfalls) -> blocked = blocked.with(uid, shortfalls));
+                (job, shortfalls) -> block(job, shortfalls, open.calendar().now()));
     }
 
     private PreemptionPlan plan(long now) {

@@ -40,6 +40,7 @@ final class VictimSearch {
     private Victim.Kind worst = Victim.Kind.SPARE;
     private Optional<VictimSet> best = Optional.empty();
     private Map<String, Integer> shortfalls = Collections.emptyMap();
+    private boolean overridesMinReady;
     private int branchesLeft;
 
     VictimSearch(PreemptionPlan plan, PreemptionRights rights, VictimTrials trials) {
@@ -63,11 +64,11 @@ final class VictimSearch {
             best = Optional.of(new VictimSet(List.of()));
         } else {
             Claimant claimant = trials.claimant();
-            for (int domains : domainLimits(all)) {
-                if (best.isEmpty()) {
-                    trials.ask(claimant.asking(claimant.gang().withDomainsMax(domains), claimant.places()));
-                    Stream.of(Victim.Kind.values()).forEach(kind -> search(all, kind));
-                }
+            List<Integer> domainLimits = domainLimits(all);
+            search(all, claimant, domainLimits);
+            if (best.isEmpty() && !shortfalls.isEmpty() && rights.overridesMinReady()) {
+                overridesMinReady = true;
+                search(all, claimant, domainLimits);
             }
         }
         return best.map(victims -> new Preemption(
@@ -105,6 +106,15 @@ final class VictimSearch {
                 .filter(domains -> domains == accepted || (fewest > 0 && (accepted == 0 || domains < accepted)))
                 .distinct()
                 .toList();
+    }
+
+    private void search(List<Victim> all, Claimant claimant, List<Integer> domainLimits) {
+        for (int domains : domainLimits) {
+            if (best.isEmpty()) {
+                trials.ask(claimant.asking(claimant.gang().withDomainsMax(domains), claimant.places()));
+                Stream.of(Victim.Kind.values()).forEach(kind -> search(all, kind));
+            }
+        }
     }
 
     /** Searches among the candidates of at most this kind, unless milder ones have sufficed. */
@@ -209,6 +219,7 @@ final class VictimSearch {
         DisruptionBudgets budgets = plan.budgets();
         set.gangs().stream()
                 .filter(gang -> set.kindOf(gang) != Victim.Kind.SPARE)
+                .filter(gang -> !(overridesMinReady && rights.overridesMinReady(gang)))
                 .forEach(gang -> budgets.take(gang.job));
         shortfalls = shortfalls.isEmpty() ? new TreeMap<>(budgets.shortfalls()) : shortfalls;
         return budgets.shortfalls().isEmpty();

@@ -14,11 +14,13 @@ record HarmRule(Findings findings, Model model, Step step) {
     void check(Taker taker) {
         Gang gang = taker.gang();
         List<Victim> victims = step.victims();
-        Protection reclaiming = new Protection(model, gang, true);
+        // Victims that keep every minReady are better than any that do not.
+        boolean patient = Protection.keepsMinReady(model, victims);
+        Protection reclaiming = new Protection(model, gang, true, patient);
         boolean isMinimum = taker.kind() == Taker.Kind.START
                 && taker.slots().size() == Taker.start(gang).slots().size();
         Protection protection = isMinimum || reclaiming.level(victims) == Protection.NEVER
-                ? new Protection(model, gang, false)
+                ? new Protection(model, gang, false, patient)
                 : reclaiming;
         Trial trial = Trial.entitled(model, taker)
                 .alsoOn(

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
@@ -8,6 +9,8 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Decides within which level of guarantee a taker must stay to preempt some victims. */
 final class Protection {
@@ -17,11 +20,19 @@ final class Protection {
     private final Gang taker;
     private final boolean reclaimsOnly;
     private final int deepest;
+    private final Predicate<Service> needsMinReady;
     /** Holds the levels that a gang's first, second and further victims of a kind and group need. */
     private final Map<String, int[]> needed = new HashMap<>();
 
     /** @param reclaimsOnly leaves out preemption by priority and by class */
     Protection(Model model, Gang taker, boolean reclaimsOnly) {
+        this(model, taker, reclaimsOnly, false);
+    }
+
+    /** @param patient keeps the minReady of every service, also if the taker need not wait for it any more */
+    Protection(Model model, Gang taker, boolean reclaimsOnly, boolean patient) {
+        boolean waits = patient || !hasWaitedForMinReady(model, taker);
+        this.needsMinReady = service -> waits || service.getTenant().equals(taker.tenant());
         this.model = model;
         this.taker = taker;
         this.deepest = model.reclaimingLevel(taker);
@@ -48,7 +59,7 @@ final class Protection {
                             ? levelOfFurtherParts(victim, levels[count - 1], victims)
                             : levels[count - 1]);
         }
-        return level <= deepest && keepsMinReady(model, victims) ? level : NEVER;
+        return level <= deepest && keepsMinReady(model, victims, needsMinReady) ? level : NEVER;
     }
 
     /** Returns whether this is a job of the taker's tenant, and the guarantee that covers it is full even without the victims. */
@@ -135,7 +146,24 @@ final class Protection {
         return covered <= common ? common + 1 : NEVER;
     }
 
+    private static boolean hasWaitedForMinReady(Model model, Gang taker) {
+        Job job = taker.job();
+        long eligible = taker.status().getEligibleClusterMillis();
+        long latest = model.now - model.state.meta().getSettings().getKeepRoomAfterMillis();
+        return LongStream.of(
+                        job.hasElement() ? job.getElement().getArrayCreatedMillis() : job.getCreatedMillis(),
+                        taker.status().getAllocatedMillis(),
+                        taker.status().getReleasedMillis(),
+                        taker.spec().getNotBeforeMillis(),
+                        eligible == 0 ? 0 : eligible + model.state.meta().getWallOffsetMillis())
+                .allMatch(since -> since <= latest);
+    }
+
     static boolean keepsMinReady(Model model, List<Victim> victims) {
+        return keepsMinReady(model, victims, any -> true);
+    }
+
+    private static boolean keepsMinReady(Model model, List<Victim> victims, Predicate<Service> counts) {
         for (Service service : ResourceKinds.SERVICE.in(model.state).values()) {
             List<String> ready = service.getStatus().getReplicasList().stream()
                     .filter(replica -> replica.getState() == ReplicaState.REPLICA_STATE_READY)
@@ -146,7 +174,7 @@ final class Protection {
                     .filter(victim -> victim.kind() == Victim.Kind.WHOLE
                             && ready.contains(victim.gang().uid()))
                     .count();
-            if (stopped > 0 && ready.size() - stopped < service.getMinReady()) {
+            if (stopped > 0 && counts.test(service) && ready.size() - stopped < service.getMinReady()) {
                 return false;
             }
         }

@@ -4,9 +4,13 @@ import static io.surestate.server.subsystem.service.ServiceCluster.oneGpu;
 import static io.surestate.server.subsystem.service.ServiceCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.AllocationRef;
+import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Eviction;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanConflict;
@@ -15,16 +19,23 @@ import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceWait;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReconcileService;
 import io.surestate.log.v1.ReplicaStop;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class MinReadyTest {
+    private static final int RESERVE_AFTER_SECONDS = 60;
+
     private static Eviction.Builder eviction(ServiceCluster at, String replica) {
         Task task = at.cluster.tasks(replica).get(0);
         long epoch = at.cluster
@@ -128,6 +139,88 @@ class MinReadyTest {
         assertThat(at.cluster.running()).containsExactly("urgent", "chat-2");
         assertThat(at.status().getReplicasList()).hasSize(1);
         assertThat(at.fewestReady).isOne();
+    }
+
+    /** Returns a cluster in which the service needs both GPUs, which are guaranteed to the tenant {@code owner}. */
+    private static ServiceCluster borrowing() {
+        ServiceCluster at = new ServiceCluster(2);
+        ClusterSettings settings = ResourceKinds.SETTINGS
+                .in(at.cluster.view().state())
+                .firstEntry()
+                .getValue();
+        at.put(ConfigResource.newBuilder()
+                .setSettings(settings.toBuilder().setReserveAfterMillis(RESERVE_AFTER_SECONDS * 1_000L)));
+        Tenant.Builder owner = Tenant.newBuilder().setName("owner").setWeight(1);
+        owner.getGuaranteedBuilder().addDevicesBuilder().setName("gpu").setAmount(2);
+        at.put(ConfigResource.newBuilder().setTenant(owner));
+        at.start(spec("v1", 2).setMinReady(2));
+        return at;
+    }
+
+    @Test
+    void aGuaranteeWaitsOnlyForReserveAfterAndSaysWhy() {
+        ServiceCluster at = borrowing();
+        Job first = at.cluster.submit("owner", "first", job -> oneGpu(job.getGroupsBuilder(0)));
+        Job second = at.cluster.submit("owner", "second", job -> oneGpu(job.getGroupsBuilder(0)));
+
+        at.pass(RESERVE_AFTER_SECONDS - 5);
+        assertThat(at.fewestReady).isEqualTo(2);
+        for (Job waiting : List.of(first, second)) {
+            CompletableFuture<QueueSnapshot> snapshot = at.cluster
+                    .server
+                    .core()
+                    .scheduling()
+                    .snapshot(queue -> queue.snapshot(job -> job.getUid().equals(waiting.getUid()), 1));
+            at.pass(1);
+            JobExplanation explanation = Explainer.explain(snapshot.join(), waiting);
+            assertThat(explanation.getReason()).containsOnlyOnce("(minReady), and at the latest at ");
+        }
+
+        at.pass(10);
+        assertThat(at.cluster.running()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aReservationWaitsOnlyForReserveAfter() {
+        ServiceCluster at = borrowing();
+        at.put(ConfigResource.newBuilder()
+                .setReservation(AdvanceReservation.newBuilder()
+                        .setName("mine")
+                        .addNodes("n0")
+                        .addTenants("owner")
+                        .setStartMillis(at.cluster.job("chat-2").getCreatedMillis() + 20_000)
+                        .setDurationMillis(86_400_000)));
+
+        at.pass(RESERVE_AFTER_SECONDS - 5);
+        assertThat(at.fewestReady).isEqualTo(2);
+
+        at.pass(30);
+        assertThat(at.ready()).extracting(Replica::getNode).containsExactly("n1");
+    }
+
+    @Test
+    void aJobOfTheSameTenantWaitsAsLongAsItTakes() {
+        ServiceCluster at = new ServiceCluster(1);
+        at.allowPreemption();
+        at.start(spec("v1", 1).setMinReady(1));
+        at.cluster.submit("urgent", job -> oneGpu(job.setPriority(9).getGroupsBuilder(0)));
+
+        at.pass(RESERVE_AFTER_SECONDS + 10);
+
+        assertThat(at.fewestReady).isOne();
+    }
+
+    @Test
+    void anExternalSchedulerCannotIgnoreMinReady() {
+        ServiceCluster at = borrowing();
+        Plan.Builder plan = Plan.newBuilder().setScheduler("other");
+        plan.addGangsBuilder().addEvictions(eviction(at, "chat-1").setIgnoreMinReady(true));
+
+        Outcome outcome = at.cluster.run(Envelope.newBuilder()
+                .setTenant("default")
+                .setCommitPlan(CommitPlan.newBuilder().setPlan(plan)));
+
+        assertThat(outcome.getPlan().getConflicts(0).getMessage()).contains("minReady 2");
     }
 
     @Test
