@@ -25,6 +25,9 @@ public final class WaitReasons {
     /** What keeps a pending job or an array out of the queue; the job alone shows that. */
     public static Optional<WaitReason> ofGate(Job job) {
         JobStatus status = job.getStatus();
+        if (status.getHeldByOperator()) {
+            return Optional.of(of(WaitCode.WAIT_CODE_HELD_BY_OPERATOR));
+        }
         if (job.getSpec().getHeld()) {
             boolean prolog = status.getTermination().getCode() == EndCode.END_CODE_PROLOG_FAILED;
             return Optional.of(of(prolog ? WaitCode.WAIT_CODE_HELD_AFTER_PROLOG : WaitCode.WAIT_CODE_HELD));

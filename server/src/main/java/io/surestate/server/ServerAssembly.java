@@ -164,7 +164,11 @@ public final class ServerAssembly implements AutoCloseable {
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         RemoteJobs remote = new RemoteJobs(regions);
-        QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), remote, prediction::classify);
+        QueueSubsystem queue = new QueueSubsystem(
+                server,
+                core.scheduling(),
+                remote,
+                (state, job) -> prediction.classify(state, submissions.withResources(state, job)));
         WebhookSubsystem webhooks =
                 new WebhookSubsystem(server, new Destinations(config.webhooks(), Optional.ofNullable(config.mail())));
         StallSubsystem stalls = new StallSubsystem(server, core.agents().telemetry());

@@ -55,8 +55,7 @@ public final class Doctor extends ClusterCommand {
                         ClusterChecks.of(seen),
                         ServerChecks.of(seen),
                         SchedulerChecks.of(seen),
-                        FailureChecks.of(session, seen),
-                        PriorityChecks.of(session, seen))
+                        FailureChecks.of(session, seen))
                 .flatMap(List::stream)
                 .toList();
         String text = findings.stream().map(Finding::text).collect(Collectors.joining());

@@ -29,7 +29,10 @@ final class LimitOptions {
             description = "Tasks that its pending jobs may have together.")
     private Optional<String> pendingTasks = Optional.empty();
 
-    @Option(names = "--max-priority", paramLabel = "N", description = "The highest priority of its jobs, 0 to 1000.")
+    @Option(
+            names = "--max-priority",
+            paramLabel = "N",
+            description = "The highest priority of its jobs, 0 to 1000. Without it, only operators may exceed 0.")
     private Optional<String> priority = Optional.empty();
 
     @Option(
@@ -44,6 +47,18 @@ final class LimitOptions {
             description = "The longest time limit of its jobs, such as 2d.")
     private Optional<String> maxTime = Optional.empty();
 
+    @Option(
+            names = "--max-stop-grace",
+            paramLabel = "DURATION",
+            description = "The longest time between SIGTERM and SIGKILL for its jobs, up to 1h. Without it, 2m.")
+    private Optional<String> maxStopGrace = Optional.empty();
+
+    @Option(
+            names = "--max-checkpoint-grace",
+            paramLabel = "DURATION",
+            description = "The longest wait for a checkpoint before a planned stop of its jobs, up to 10m.")
+    private Optional<String> maxCheckpointGrace = Optional.empty();
+
     void addTo(TenantUpdate.Builder update) {
         int most = SchedulingLimits.PENDING_LIMIT_MAX;
         set(update, "max_pending_jobs", pendingJobs, text -> count("--max-pending-jobs", text, most));
@@ -51,6 +66,8 @@ final class LimitOptions {
         set(update, "max_priority", priority, text -> count("--max-priority", text, JobLimits.PRIORITY_ABSOLUTE_MAX));
         set(update, "default_time_limit_millis", defaultTime, text -> millis("--default-time", text));
         set(update, "max_time_limit_millis", maxTime, text -> millis("--max-time", text));
+        set(update, "max_stop_grace_millis", maxStopGrace, text -> millis("--max-stop-grace", text));
+        set(update, "max_checkpoint_grace_millis", maxCheckpointGrace, text -> millis("--max-checkpoint-grace", text));
     }
 
     private static void set(

@@ -72,6 +72,8 @@ public final class TenantGet extends ClusterCommand {
                 .pair("Max priority:", limits.hasMaxPriority() ? count(limits.getMaxPriority()) : "")
                 .pair("Default time limit:", duration(limits.getDefaultTimeLimitMillis()))
                 .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()))
+                .pair("Max stop grace:", duration(limits.getMaxStopGraceMillis()))
+                .pair("Max checkpoint grace:", duration(limits.getMaxCheckpointGraceMillis()))
                 .pair("Pre-allocation:", tenant.getPreallocate() ? "on" : "")
                 .pair("Auto size:", AutoSizeText.format(tenant.getAutoSizeList()))
                 .pair("Network:", tenant.getNetwork().getIsolate() ? "isolated" : "")

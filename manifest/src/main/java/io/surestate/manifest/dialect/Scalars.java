@@ -119,8 +119,10 @@ final class Scalars {
             case TenantLimits.MAX_PENDING_JOBS_FIELD_NUMBER, TenantLimits.MAX_PENDING_TASKS_FIELD_NUMBER ->
                 Optional.of(SchedulingLimits.PENDING_LIMIT_MAX);
             case TenantLimits.MAX_PRIORITY_FIELD_NUMBER -> Optional.of(JobLimits.PRIORITY_ABSOLUTE_MAX);
-            case TenantLimits.DEFAULT_TIME_LIMIT_MILLIS_FIELD_NUMBER, TenantLimits.MAX_TIME_LIMIT_MILLIS_FIELD_NUMBER ->
-                Optional.of(0L);
+            case TenantLimits.DEFAULT_TIME_LIMIT_MILLIS_FIELD_NUMBER,
+                    TenantLimits.MAX_TIME_LIMIT_MILLIS_FIELD_NUMBER,
+                    TenantLimits.MAX_STOP_GRACE_MILLIS_FIELD_NUMBER,
+                    TenantLimits.MAX_CHECKPOINT_GRACE_MILLIS_FIELD_NUMBER -> Optional.of(0L);
             default -> Optional.empty();
         };
     }

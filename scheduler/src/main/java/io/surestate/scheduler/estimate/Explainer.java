@@ -166,7 +166,8 @@ public final class Explainer {
                 && !backsOff
                 && !JobGates.isGated(free.build())
                 && cache.trials(snapshot).probeStart(free.build())) {
-            explanation.setSuggestion("release it: ssctl job release " + job.getName());
+            explanation.setSuggestion((status.getHeldByOperator() ? "have an operator " : "")
+                    + "release it: ssctl job release " + job.getName());
         }
         List<OptionalLong> times = new ArrayList<>(ends(dependencies));
         times.add(OptionalLong.of(job.getSpec().getNotBeforeMillis()));

@@ -2,6 +2,7 @@ package io.surestate.scheduler.estimate;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
+import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.limits.JobLimits;
@@ -82,7 +83,9 @@ record Relaxation(
                 step -> spec.getTimeLimitMillis() == 0 ? DROPPED - 0.1 : (double) step / (double) minutes));
         // Priority comes before fair share, so a higher one would outbid any other tenant that waits.
         boolean waitsAlone = state.backlogs().keySet().stream().allMatch(job.getTenant()::equals);
-        int highest = limits.hasMaxPriority() ? limits.getMaxPriority() : JobLimits.PRIORITY_ABSOLUTE_MAX;
+        int highest = !limits.hasMaxPriority() && job.getPrincipal().equals(Roles.ANONYMOUS)
+                ? JobLimits.PRIORITY_ABSOLUTE_MAX
+                : limits.getMaxPriority();
         ClassRules rules = new ClassRules(state);
         int ofClasses = rules.priority(job) - spec.getPriority();
         ahead.all().stream()

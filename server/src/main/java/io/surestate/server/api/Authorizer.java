@@ -86,6 +86,11 @@ public final class Authorizer {
         return isAuthenticatedAdmin() || isLoginOperator(Callers.current());
     }
 
+    /** As {@link #isJobOperator}, but also true without authentication, where every caller is an admin. */
+    public static boolean actsAsOperator() {
+        return Callers.current().getRole() == Role.ROLE_ADMIN || isLoginOperator(Callers.current());
+    }
+
     /** For an answer that depends on the objects of all tenants. */
     public static void requireAllTenants(String action) {
         if (!tenantFilter("").isEmpty()) {

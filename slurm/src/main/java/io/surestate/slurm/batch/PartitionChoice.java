@@ -78,9 +78,4 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 .min()
                 .orElse(0);
     }
-
-    /** Returns the default memory per CPU in bytes, or 0 if the partition states none. */
-    long memoryPerCpu() {
-        return partitions.isEmpty() ? 0 : partitions.get(0).getDefaultMemoryPerCpuBytes();
-    }
 }

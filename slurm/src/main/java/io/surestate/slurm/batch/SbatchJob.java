@@ -1,6 +1,5 @@
 package io.surestate.slurm.batch;
 
-import com.google.common.math.LongMath;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.JobClasses;
 import io.surestate.api.JobFilters;
@@ -56,7 +55,6 @@ public final class SbatchJob {
     /** This is the script of a job that is one step, with the arguments of srun. */
     public static final String SRUN_SCRIPT = "#!/bin/sh\nexec srun \"$@\"\n";
 
-    private static final long MEMORY_PER_CPU_DEFAULT = 1L << 30;
     /** This leaves room for srun, which is a Java process. */
     private static final long MEMORY_MIN = 256L << 20;
 
@@ -339,9 +337,8 @@ public final class SbatchJob {
             group.setLeader(true).getTopologyBuilder().setSpread("node");
         }
         group.getResourcesBuilder()
-                .setCpuMillicores(share.millicores())
-                .setMemoryBytes(
-                        Math.max(MEMORY_MIN, share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share)));
+                .setCpuMillicores(leavesOutCpus(share) ? 0 : share.millicores())
+                .setMemoryBytes(share.memoryBytes() == 0 ? 0 : Math.max(MEMORY_MIN, share.memoryBytes()));
         if (options.has(JobOption.NO_REQUEUE.ifDeclared())) {
             keepRequest(group);
         }
@@ -364,26 +361,11 @@ public final class SbatchJob {
         group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
     }
 
-    /**
-     * Returns the partition's default memory, or else no more per CPU than the nodes have, so that the default never keeps a job from
-     * a node.
-     */
-    private long defaultMemory(NodeShare share) {
-        if (choice().memoryPerCpu() > 0) {
-            return LongMath.saturatedMultiply(share.cpus(), choice().memoryPerCpu());
-        }
-        long bytes = cluster.shapes().stream()
-                .filter(shape -> mayGet(shape.node().getSpec()))
-                .map(NodeLists.Entry::usage)
-                .filter(share::fits)
-                .mapToLong(node -> node.getMemoryBytesTotal()
-                        / Values.MEBIBYTE
-                        * share.millicores()
-                        / node.getCpuMillicoresTotal()
-                        * Values.MEBIBYTE)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return Math.min(bytes, share.cpus() * MEMORY_PER_CPU_DEFAULT);
+    /** The servers choose the CPUs of a job that has GPUs and names none, and give it at least one for each task. */
+    private boolean leavesOutCpus(NodeShare share) {
+        return Gres.gpus(share.gres()) > 0
+                && Stream.of(JobOption.CPUS_PER_TASK, JobOption.CPUS_PER_GPU, JobOption.MINCPUS, JobOption.OVERCOMMIT)
+                        .noneMatch(options::has);
     }
 
     private void files(TaskGroup.Builder group) {

@@ -4,6 +4,7 @@ import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.NameLists;
 import io.surestate.api.Signals;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -141,7 +142,9 @@ final class Scancel extends SlurmCommand {
                 Stream<Job> confirmed = withoutCovered(targets, options).stream()
                         .filter(job -> dialog.cancels(new JobRecord(job, "", cluster)));
                 JobBatches batches = new JobBatches(session);
-                if (!options.has(ScancelOption.INTERACTIVE) && batches.suits(targets.size())) {
+                if (options.has(ScancelOption.SIGNAL) && targets.stream().anyMatch(Scancel::stopsSlowly)) {
+                    batches.cancel(confirmed.map(Job::getUid).toList(), "scancel", true);
+                } else if (!options.has(ScancelOption.INTERACTIVE) && batches.suits(targets.size())) {
                     batches.cancel(confirmed.toList(), "scancel");
                 } else {
                     SlurmSubmission submission = new SlurmSubmission(context, session);
@@ -195,6 +198,12 @@ final class Scancel extends SlurmCommand {
         } catch (SurestateException refused) {
             return refused.code() != ErrorCode.ERROR_CODE_PERMISSION_DENIED;
         }
+    }
+
+    /** Returns whether an ordinary cancel, which is what KILL means to Slurm, would give the job more time than Slurm does. */
+    private static boolean stopsSlowly(Job job) {
+        return job.getSpec().getStopGraceMillis() > JobLimits.STOP_GRACE_MILLIS_SBATCH
+                || job.getSpec().getCheckpoint().getGraceMillis() > 0;
     }
 
     private static boolean hasNotStarted(Job job) {

@@ -155,7 +155,8 @@ final class Scontrol extends SlurmCommand {
                 connected(session -> showLicenses(session, subject, options));
             case "ping" -> connected(session -> ping(session, options));
             case "show config", "show conf" -> connected(this::showConfig);
-            case "hold", "uhold", "release" -> control.hold(arguments, !command.equals("release"));
+            case "hold", "uhold", "release" ->
+                control.hold(arguments, !command.equals("release"), command.equals("uhold"));
             case "requeue", "requeuehold" -> control.requeue(arguments, command.equals("requeuehold"));
             case "top" -> control.top(arguments);
             case "update" -> {

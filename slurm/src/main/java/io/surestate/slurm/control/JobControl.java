@@ -49,12 +49,13 @@ public final class JobControl {
         this.connection = connection;
     }
 
-    public void hold(List<String> words, boolean held) {
+    /** @param ownerMayRelease makes an operator's hold an ordinary one, as {@code uhold} does */
+    public void hold(List<String> words, boolean held, boolean ownerMayRelease) {
         try (Session session = connection.open()) {
             update(
                     session,
                     find(new ClusterQueries(session, context), words),
-                    job -> UpdateJobRequest.newBuilder().setHeld(held));
+                    job -> UpdateJobRequest.newBuilder().setHeld(held).setOwnerMayRelease(ownerMayRelease));
         }
     }
 

@@ -10,17 +10,38 @@ import io.surestate.statemachine.decision.StateTransaction;
 public final class HeldJobs {
     private HeldJobs() {}
 
-    public static Job setHeld(StateTransaction txn, Job job, boolean held) {
-        return setHeld(txn, job, held, "");
+    /** Returns whether this would release an operator's hold without being one. */
+    public static boolean isForbidden(Job job, boolean held, boolean byOperator) {
+        return !held && !byOperator && job.getStatus().getHeldByOperator();
     }
 
-    public static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {
+    /** Holds or releases a job on request, unless that {@linkplain #isForbidden is forbidden}. An operator's own job gets an ordinary hold. */
+    public static Job request(StateTransaction txn, Job job, boolean held, boolean byOperator) {
+        if (isForbidden(job, held, byOperator)) {
+            return job;
+        }
+        Job changed = setHeld(txn, job, held, "");
+        String actor = txn.actingPrincipal();
+        boolean byOther = !actor.isEmpty() && !actor.equals(job.getPrincipal());
+        if (!held
+                || !byOperator
+                || !byOther
+                || changed.getStatus().getHeldByOperator()
+                || !txn.hasLevel(FeatureLevels.OPERATOR_HOLDS)) {
+            return changed;
+        }
+        JobEdit edit = new JobEdit(txn, changed);
+        edit.status().setHeldByOperator(true);
+        return edit.commit();
+    }
+
+    static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {
         if (job.getSpec().getHeld() == held) {
             return job;
         }
         JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
         edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
-        edit.status().clearSpecialExit();
+        edit.status().clearSpecialExit().clearHeldByOperator();
         if (!held) {
             edit.reviewSingleton();
         }

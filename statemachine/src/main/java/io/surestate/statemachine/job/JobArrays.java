@@ -104,6 +104,9 @@ public final class JobArrays {
         if (array.getStatus().hasStated()) {
             element.getStatusBuilder().setStated(array.getStatus().getStated());
         }
+        if (array.getStatus().getHeldByOperator()) {
+            element.getStatusBuilder().setHeldByOperator(true);
+        }
         return element.setName(new ElementName(array.getName(), index).toString())
                 .setTenant(array.getTenant())
                 .setPrincipal(array.getPrincipal())

@@ -71,6 +71,9 @@ public final class SizingRetries {
             } else {
                 sizing.clearRetryMemoryBytes();
             }
+            if (size.getCpuMillicores() == 0 && txn.hasLevel(FeatureLevels.KEPT_CORES)) {
+                size.setCpuMillicores(sizing.getGranted().getCpuMillicores());
+            }
             if (!size.build().equals(sizing.getGranted())) {
                 grant(edit, i, sizing.setGranted(size).setRestored(true));
                 changed = true;

@@ -98,6 +98,8 @@ public final class SubmitJobHandler {
                 .setStatus(JobTransition.SUBMIT.applyTo(JobStatus.newBuilder()).setAttempt(1))
                 .build();
         JobEdit edit = new JobEdit(txn, job);
+        // An element is held as its array is.
+        edit.status().setHeldByOperator(request.getStatus().getHeldByOperator());
         if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             gate(txn, edit, request);
             if (request.getSpec().hasArray()) {

@@ -13,7 +13,7 @@ import java.util.List;
  * Matches claimed devices to device requests one to one. Requests may overlap ("any GPU" and "an H100"), so this is
  * bipartite matching by Kuhn's algorithm.
  */
-final class DeviceMatch {
+public final class DeviceMatch {
     private static final int NOBODY = -1;
 
     private final List<DeviceRequest> wanted = new ArrayList<>();
@@ -100,7 +100,8 @@ final class DeviceMatch {
         return claimed.get(at).getMilli() == milli && fits(devices.get(at), request);
     }
 
-    private static boolean fits(Device device, DeviceRequest request) {
+    /** Returns whether the device is of the sort that the request names. */
+    public static boolean fits(Device device, DeviceRequest request) {
         return device.getKind() == request.getKind()
                 && (request.getModel().isEmpty() || device.getModel().equals(request.getModel()))
                 && (request.getModelsCount() == 0 || request.getModelsList().contains(device.getModel()))

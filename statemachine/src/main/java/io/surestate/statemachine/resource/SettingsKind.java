@@ -11,6 +11,7 @@ import io.surestate.api.v1.Settings;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
@@ -84,6 +85,11 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
         }
         TenantLimits limits = TenantLimitsAdmission.admit("tenantLimits", requested.getTenantLimits());
         return (limits.getSerializedSize() == 0 ? admitted : admitted.setTenantLimits(limits)).build();
+    }
+
+    @Override
+    public int levelOf(ClusterSettings settings) {
+        return TenantLimitsAdmission.boundGrace(settings.getTenantLimits()) ? FeatureLevels.GRACE_LIMITS : level();
     }
 
     /** Until the first put, the object shows the settings of the bootstrap. */

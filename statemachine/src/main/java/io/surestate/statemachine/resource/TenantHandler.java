@@ -100,7 +100,11 @@ public final class TenantHandler {
     }
 
     /** The feature level from which all servers apply this update alike. */
-    private static int levelFor(TenantUpdate update) {
+    public static int levelFor(TenantUpdate update) {
+        if (TenantLimitsAdmission.boundGrace(update.getLimits())
+                || update.getInheritedLimitsList().stream().anyMatch(name -> name.endsWith("_grace_millis"))) {
+            return FeatureLevels.GRACE_LIMITS;
+        }
         if (update.hasPreallocate()) {
             return FeatureLevels.PREALLOCATION;
         }

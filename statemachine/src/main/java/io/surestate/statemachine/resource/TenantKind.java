@@ -62,6 +62,9 @@ public final class TenantKind extends ResourceKind<Tenant> {
 
     @Override
     public int levelOf(Tenant tenant) {
+        if (TenantLimitsAdmission.boundGrace(tenant.getLimits())) {
+            return FeatureLevels.GRACE_LIMITS;
+        }
         if (tenant.getPastUsageCount() > 0) {
             return FeatureLevels.JOB_CLASSES;
         }

@@ -5,6 +5,7 @@ import io.surestate.api.Ranges;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.TenantLimits;
+import io.surestate.statemachine.decision.FeatureLevels;
 
 /** Validates the limits of a tenant, and their defaults in the cluster's settings. */
 final class TenantLimitsAdmission {
@@ -18,17 +19,26 @@ final class TenantLimitsAdmission {
                 at + ".maxPendingTasks", limits.getMaxPendingTasks(), 0, SchedulingLimits.PENDING_LIMIT_MAX));
         ResourceKind.require(
                 Ranges.problem(at + ".maxPriority", limits.getMaxPriority(), 0, JobLimits.PRIORITY_ABSOLUTE_MAX));
-        timeLimit(at + ".maxTimeLimit", limits.getMaxTimeLimitMillis());
-        timeLimit(at + ".defaultTimeLimit", limits.getDefaultTimeLimitMillis());
+        duration(at + ".maxTimeLimit", limits.getMaxTimeLimitMillis(), JobLimits.TIME_LIMIT_MILLIS_MAX);
+        duration(at + ".defaultTimeLimit", limits.getDefaultTimeLimitMillis(), JobLimits.TIME_LIMIT_MILLIS_MAX);
+        duration(at + ".maxStopGrace", limits.getMaxStopGraceMillis(), JobLimits.STOP_GRACE_MILLIS_MAX);
+        duration(
+                at + ".maxCheckpointGrace",
+                limits.getMaxCheckpointGraceMillis(),
+                JobLimits.CHECKPOINT_GRACE_MILLIS_MAX);
         return limits.toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();
     }
 
-    private static void timeLimit(String field, long millis) {
+    /** Returns whether storing the limits needs {@link FeatureLevels#GRACE_LIMITS}. */
+    static boolean boundGrace(TenantLimits limits) {
+        return limits.hasMaxStopGraceMillis() || limits.hasMaxCheckpointGraceMillis();
+    }
+
+    private static void duration(String field, long millis, long max) {
         if (millis != 0) {
-            ResourceKind.require(Ranges.durationProblem(
-                    field, millis, JobLimits.TIME_LIMIT_MILLIS_MIN, JobLimits.TIME_LIMIT_MILLIS_MAX));
+            ResourceKind.require(Ranges.durationProblem(field, millis, JobLimits.TIME_LIMIT_MILLIS_MIN, max));
         }
     }
 }

@@ -101,12 +101,6 @@ class SubmitHookAndMailTest {
             assertThat(run(cluster, alice, "slurm squeue -h -S i -o %l").lines())
                     .containsExactly("7:00", "5:00");
 
-            Path rules = Files.writeString(
-                    directory.resolve("rules.yaml"), "tenant: {name: vision, members: {groups: [vision]}}");
-            run(cluster, root, "apply -f " + rules);
-            assertThat(cluster.ssctl(root, "doctor").out()).contains("any member of vision can raise");
-            run(cluster, root, "apply -f " + Files.writeString(rules, "settings: {tenantLimits: {maxPriority: 0}}"));
-            assertThat(cluster.ssctl(root, "doctor").out()).doesNotContain("can raise");
             assertThat(cluster.ssctl(alice, "job update " + one + " --priority 5")
                             .err())
                     .contains("maxPriority");

@@ -46,7 +46,7 @@ class ModelServerTest {
               rollout: {stableAfter: 1s, maxSurge: 2}
               template:
                 ports: [http]
-                stopGrace: 5m
+                stopGrace: 2m
                 groups:
                   - {name: api, workingDir: HERE, command: [sh, -c, "python3 server.py; exit"]}
                   - {name: worker, workingDir: HERE, command: [sh, -c, "echo $$ > worker-$SURESTATE_PORT_HTTP; exec sleep 999"]}

@@ -356,12 +356,12 @@ class SlurmJobsTest {
     trap 'sleep 3 && echo saved $SLURM_PROCID $SURESTATE_STOP_GRACE_MILLIS; exit' TERM
     touch up$SLURM_PROCID
     while :; do sleep 0.1; done""");
-        script("#!/bin/bash\n#SBATCH -N2 --stop-grace=10m -o job.out -e errors.out\nsrun sh -c './train; true'\n");
+        script("#!/bin/bash\n#SBATCH -N2 --stop-grace=2m -o job.out -e errors.out\nsrun sh -c './train; true'\n");
         String id = run("sbatch --parsable job.sh; until test -e up0 -a -e up1; do sleep 0.1; done")
                 .get(0);
 
         assertThat(run("scancel %s; ssctl job wait %s || sort job.out".formatted(id, JobNumbers.toUid(id))))
-                .containsExactly("saved 0 600000", "saved 1 600000");
+                .containsExactly("saved 0 120000", "saved 1 120000");
     }
 
     @Test

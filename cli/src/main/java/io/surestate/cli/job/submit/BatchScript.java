@@ -69,7 +69,7 @@ final class BatchScript {
         directives.applyTo(job, submitter);
         commandLine.applyTo(job, submitter);
         CallerLimits.passGroup(submitter, job.getSpecBuilder().getGroupsBuilder(0));
-        return new Submission(job.build(), !directives.hasMemory() && !commandLine.hasMemory());
+        return new Submission(job.build());
     }
 
     private static JobOptions parse(String where, List<String> words) {

@@ -74,7 +74,7 @@ record JobFiles(
                 .setTenant(sbatch.tenant())
                 .setSpec(sbatch.spec(arguments, options.variables(submitter)));
         options.applyAfterTranslation(job, submitter);
-        return new Submission(job.build(), false);
+        return new Submission(job.build());
     }
 
     private Map<String, String> manifestsIn(Path directory) {
@@ -118,7 +118,7 @@ record JobFiles(
     private Submission withOptions(Job read) {
         Job.Builder job = read.toBuilder();
         options.applyTo(job, submitter);
-        return new Submission(job.build(), false);
+        return new Submission(job.build());
     }
 
     private void requireNoArguments(String source) {

@@ -94,7 +94,7 @@ final class JobOptions {
     @Mixin
     private final NotifyOptions notifications = new NotifyOptions();
 
-    /** A job of one task with the default CPU; {@link Submission} adds the default memory. */
+    /** Returns a job of one task. */
     static Job.Builder newJob(String name, List<String> command) {
         Job.Builder job = Job.newBuilder().setName(name);
         job.getSpecBuilder()
@@ -102,10 +102,7 @@ final class JobOptions {
                 .setName("main")
                 .setCount(1)
                 .addAllCommand(command)
-                .setTopology(Topology.getDefaultInstance())
-                .getResourcesBuilder()
-                .setCpuMillicores(ResourceOptions.MILLICORES_DEFAULT)
-                .setCpuBurst(true);
+                .setTopology(Topology.getDefaultInstance());
         return job;
     }
 
@@ -115,10 +112,6 @@ final class JobOptions {
 
     boolean hasImage() {
         return container.hasImage();
-    }
-
-    boolean hasMemory() {
-        return resources.hasMemory();
     }
 
     void applyTo(Job.Builder job, Submitter submitter) {

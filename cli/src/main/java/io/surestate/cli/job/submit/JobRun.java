@@ -95,8 +95,7 @@ public final class JobRun extends ClusterCommand {
                         && OutputFollower.isFollowable(
                                 request.getSpec().getGroups(0).getCount()))
                 .build();
-        Job job = upload.addTo(
-                        new Submission(request.build(), !options.hasMemory()), session, submit.dryRun(), submitter)
+        Job job = upload.addTo(new Submission(request.build()), session, submit.dryRun(), submitter)
                 .send(session, asked, submitter);
         if (submit.dryRun()) {
             return Submission.printDryRun(context, session, List.of(job), options.format());

@@ -25,21 +25,20 @@ import picocli.CommandLine.Option;
 
 /** Options for the resource requests of tasks. */
 final class ResourceOptions {
-    static final int MILLICORES_DEFAULT = 100;
     private static final int WHOLE = 1_000;
 
     @Option(
             names = "--cpu",
             paramLabel = "CORES",
             description =
-                    "Per task, such as 2 or 500m, or auto to learn it. Default: 100m, and the idle time of that core.")
+                    "Per task, such as 2 or 500m, or auto to learn it. Default: its GPUs' share of the node, or 100m and the idle time of that core.")
     private Optional<String> cpu = Optional.empty();
 
     @Option(
             names = "--memory",
             paramLabel = "SIZE",
             description =
-                    "Per task, such as 8Gi, or auto to learn it. Default: 1Gi, or less if the nodes are too small for that.")
+                    "Per task, such as 8Gi, or auto to learn it. Default: its GPUs' share of the node, or up to 1Gi for each core.")
     private Optional<String> memory = Optional.empty();
 
     @Option(names = "--mem", paramLabel = "SIZE", description = "Like --memory, in Slurm's units, where 8G is 8Gi.")
@@ -138,10 +137,6 @@ final class ResourceOptions {
             description =
                     "Request a consumable resource of the cluster or a node, such as licenses/ansys=2; may be repeated.")
     private Map<String, Long> consumables = new TreeMap<>();
-
-    boolean hasMemory() {
-        return memory.isPresent() || mem.isPresent();
-    }
 
     /** Applies cores, memory and the number of devices. */
     void applySize(TaskGroup.Builder group) {

@@ -1,6 +1,5 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.Job;
@@ -20,53 +19,23 @@ import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
-import io.surestate.manifest.Quantity;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * A job that is ready to be submitted.
- *
- * @param defaultMemory whether its only group gets the default memory
- */
-record Submission(Job job, boolean defaultMemory) {
-    /** The first suits a Python program. The others are for clusters on which the job would never fit with it. */
-    private static final List<Long> MEMORY_DEFAULTS = List.of(1L << 30, 256L << 20, 64L << 20);
-
+/** A job that is ready to be submitted. */
+record Submission(Job job) {
     private static final int EXPLAINED_MAX = 10;
 
     /** Adds the job to a request, and returns it as the server admitted it. */
     Job send(Session session, SubmitJobRequest asked, Submitter submitter) {
         session.requireLevelFor(job.getSpec());
         OutputPaths.check(job.getSpec(), submitter);
-        SubmitJobRequest.Builder request = asked.toBuilder().setJob(job);
-        for (int choice = 0; ; choice++) {
-            long memory = MEMORY_DEFAULTS.get(choice);
-            if (defaultMemory) {
-                request.getJobBuilder()
-                        .getSpecBuilder()
-                        .getGroupsBuilder(0)
-                        .getResourcesBuilder()
-                        .setMemoryBytes(memory);
-            }
-            try {
-                SubmitJobResponse reply = session.call(JobsGrpc.getSubmitJobMethod(), request.build());
-                reply.getWarningsList().forEach(submitter::warn);
-                if (choice > 0) {
-                    submitter.warn("the nodes are too small for the default memory; each task gets "
-                            + Quantity.formatBytes(memory));
-                }
-                IneffectiveRequests.warnings(job.getSpec()).forEach(submitter::warn);
-                return reply.getJob();
-            } catch (SurestateException refused) {
-                if (!defaultMemory
-                        || refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE
-                        || choice == MEMORY_DEFAULTS.size() - 1) {
-                    throw refused;
-                }
-            }
-        }
+        SubmitJobResponse reply = session.call(
+                JobsGrpc.getSubmitJobMethod(), asked.toBuilder().setJob(job).build());
+        reply.getWarningsList().forEach(submitter::warn);
+        IneffectiveRequests.warnings(reply.getJob().getSpec()).forEach(submitter::warn);
+        return reply.getJob();
     }
 
     /** Prints the result of a dry run, by default as a job file, and on standard error when the jobs would start. */

@@ -61,7 +61,7 @@ final class UploadOption {
         String packed = digest.orElseGet(() -> packAndSend(directory.get(), session, tenant, checkOnly, submitter));
         digest = Optional.of(packed).filter(sent -> !checkOnly);
         job.getSpecBuilder().getGroupsBuilderList().forEach(group -> group.setUpload(packed));
-        return new Submission(job.build(), submission.defaultMemory());
+        return new Submission(job.build());
     }
 
     private String packAndSend(Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {

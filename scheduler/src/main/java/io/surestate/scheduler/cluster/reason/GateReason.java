@@ -24,7 +24,8 @@ public final class GateReason {
     public static Optional<String> of(ClusterState state, Job job) {
         List<String> reasons = new ArrayList<>();
         if (job.getSpec().getHeld()) {
-            reasons.add("release of its hold (ssctl job release " + job.getName() + ")");
+            reasons.add("release of its hold" + (job.getStatus().getHeldByOperator() ? " by an operator" : "")
+                    + " (ssctl job release " + job.getName() + ")");
         }
         if (job.getStatus().getDeferred()) {
             reasons.add("its start time, " + Instant.ofEpochMilli(job.getSpec().getNotBeforeMillis()));

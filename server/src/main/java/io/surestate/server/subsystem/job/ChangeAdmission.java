@@ -5,7 +5,6 @@ import io.surestate.api.Signals;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequeueJobRequest;
-import io.surestate.api.v1.Role;
 import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SignalTarget;
 import io.surestate.api.v1.UpdateJobRequest;
@@ -15,7 +14,6 @@ import io.surestate.log.v1.RequeueJob;
 import io.surestate.log.v1.SignalJob;
 import io.surestate.log.v1.UpdateJob;
 import io.surestate.server.api.Authorizer;
-import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -35,22 +33,24 @@ final class ChangeAdmission {
         }
     }
 
-    /** @param unreviewed whether the cluster has a submit hook that has not seen this update */
-    static Command update(UpdateJobRequest request, boolean unreviewed) {
+    /**
+     * @param unreviewed whether the cluster has a submit hook that has not seen this update
+     * @param hookSetPriority whether that hook has replaced the priority that the caller asked for
+     */
+    static Command update(UpdateJobRequest request, boolean unreviewed, boolean hookSetPriority) {
+        boolean byOperator = Authorizer.actsAsOperator() && !(request.getHeld() && request.getOwnerMayRelease());
         if (!request.hasTimeLimitMillis() && !request.hasPriority() && !request.hasChanges()) {
             UpdateJob.Builder hold = UpdateJob.newBuilder();
             if (request.hasHeld()) {
-                hold.setHeld(request.getHeld());
+                hold.setHeld(request.getHeld()).setByOperator(byOperator);
             }
             return (view, target) -> Envelope.newBuilder()
                     .setUpdateJob(hold.setTenant(target.tenant()).setJob(target.job()));
         }
-        AmendJob.Builder command = AmendJob.newBuilder()
-                .setMayRaise(Authorizer.isJobOperator())
-                .setMayExtend(Callers.current().getRole() == Role.ROLE_ADMIN
-                        || Authorizer.isLoginOperator(Callers.current()));
+        AmendJob.Builder command =
+                AmendJob.newBuilder().setMayRaise(Authorizer.isJobOperator()).setMayExtend(Authorizer.actsAsOperator());
         if (request.hasHeld()) {
-            command.setHeld(request.getHeld());
+            command.setHeld(request.getHeld()).setByOperator(byOperator);
         }
         if (request.getTimeLimitMillis() != 0) {
             Problems.duration(
@@ -76,6 +76,15 @@ final class ChangeAdmission {
         }
         return (view, target) -> {
             AmendJob.Builder amend = command.clone().setTenant(target.tenant()).setJob(target.job());
+            if (amend.getPriority() > 0 && !hookSetPriority && target.refusal().isEmpty()) {
+                new JobScope(target.tenant(), false)
+                        .find(view, target.job())
+                        .filter(job -> amend.getPriority() > job.getSpec().getPriority())
+                        .flatMap(job -> PriorityAdmission.refusal(view.state(), job.getTenant(), amend.getPriority()))
+                        .ifPresent(refused -> {
+                            throw refused;
+                        });
+            }
             if (amend.hasChanges() && target.refusal().isEmpty()) {
                 if (!Authorizer.region().isEmpty()) {
                     throw Problems.invalid("changes: set (expected: none from a peer region)");
@@ -101,6 +110,7 @@ final class ChangeAdmission {
                     .setTenant(target.tenant())
                     .setJob(target.job())
                     .setHold(request.getHold())
+                    .setByOperator(request.getHold() && Authorizer.actsAsOperator())
                     .setSpecialExit(request.getSpecialExit());
             if (request.hasFromStep()) {
                 command.setFromStep(request.getFromStep());

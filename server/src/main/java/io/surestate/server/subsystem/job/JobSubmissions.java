@@ -9,11 +9,13 @@ import io.surestate.api.v1.Role;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.StatedRequests;
+import io.surestate.statemachine.job.limits.GraceLimits;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
@@ -61,9 +63,14 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
         ClusterState state = view.state();
         Job resolved = NetworkAdmission.admit(
                 state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
-        return seals.seal(
-                state,
-                StatedRequests.record(state.meta(), resolved, subsystems.apply(state, withDefaults(state, resolved))));
+        Job learned = subsystems.apply(state, withResources(state, resolved));
+        Job sized = DefaultResources.afterLearning(state, feasibility, learned);
+        return seals.seal(state, StatedRequests.record(state.meta(), resolved, sized));
+    }
+
+    /** As {@link #withDefaults}, and with the cores and memory that the job neither states nor wants learned. */
+    public Job withResources(ClusterState state, Job job) {
+        return DefaultResources.beforeLearning(state, feasibility, job, sized -> withDefaults(state, sized));
     }
 
     /** Gives the job its classes and its default time limit. */
@@ -80,6 +87,7 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
         return SubmissionLimits.refusal(view.state(), job)
                 .map(outcome -> Refused.of(
                         outcome.getRejected().getCode(), outcome.getRejected().getMessage()))
+                .or(() -> new GraceLimits(view.state(), job).problem().map(Problems::invalid))
                 .or(() -> BatchAdmission.refusal(view, job))
                 .or(() -> job.getSpec().getRegionsCount() > 0
                         ? Optional.empty()

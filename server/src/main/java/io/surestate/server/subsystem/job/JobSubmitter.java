@@ -85,6 +85,9 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(
             StateView applied, SubmitJobRequest request, String tenant, Job job, Review review) {
+        int asked = request.getJob().getSpec().getPriority();
+        // A priority that the hook has chosen is the site's.
+        int priority = job.getSpec().getPriority() == asked ? asked : 0;
         return new Mutations.Mutation<>(
                 JobsGrpc.getSubmitJobMethod(),
                 request,
@@ -92,7 +95,9 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 Envelope.newBuilder()
                         .setFingerprint(submissions.seals().fingerprint(applied.state(), tenant, request))
                         .setSubmitJob(SubmitJob.newBuilder().setJob(job)),
-                view -> review.refusal().or(() -> submissions.refusal(view, job, request.getAllowFuture())),
+                Callers.bound(view -> review.refusal()
+                        .or(() -> PriorityAdmission.refusal(view.state(), job.getTenant(), priority))
+                        .or(() -> submissions.refusal(view, job, request.getAllowFuture()))),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.
                         .setJob(done.revision() == 0 ? job : done.outcome().getJob())

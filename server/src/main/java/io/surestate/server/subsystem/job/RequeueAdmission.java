@@ -67,6 +67,8 @@ record RequeueAdmission(JobSubmissions submissions) {
             throw illegal(job, expected);
         });
         BatchAdmission.deadlineRefusal(state.meta(), job.getSpec())
+                .or(() -> PriorityAdmission.refusal(
+                        state, job.getTenant(), job.getSpec().getPriority()))
                 .or(() -> submissions.cannotRun(state, job, false))
                 .ifPresent(refused -> {
                     throw refused;
@@ -89,6 +91,9 @@ record RequeueAdmission(JobSubmissions submissions) {
         }
         if (spec.getGroupsList().stream().anyMatch(BatchSupervisor::isAttached)) {
             return Optional.of("a finished job of sbatch, not of srun or salloc");
+        }
+        if (spec.getGroupsList().stream().anyMatch(DefaultResources::isUnbounded)) {
+            return Optional.of("a finished job with bounds on its cores and memory; submit it again");
         }
         if (holdsResources(state, job)) {
             return Optional.of("a finished job whose nodes have confirmed that its tasks are gone");

@@ -37,12 +37,18 @@ record UpdateReviews(Optional<SubmitHook> hook, Reads reads, LeaderCalls leader)
      *
      * @param update has the hook's amendments
      * @param unreviewed says that there is a hook, which has not seen the update
+     * @param hookSetPriority says that the hook has amended the priority
      */
-    record Verdict(UpdateJobRequest update, Optional<Refused> refusal, List<String> warnings, boolean unreviewed)
+    record Verdict(
+            UpdateJobRequest update,
+            Optional<Refused> refusal,
+            List<String> warnings,
+            boolean unreviewed,
+            boolean hookSetPriority)
             implements ChangeAdmission.Command {
         @Override
         public Envelope.Builder apply(StateView view, JobTarget target) {
-            return ChangeAdmission.update(update, unreviewed).apply(view, target);
+            return ChangeAdmission.update(update, unreviewed, hookSetPriority).apply(view, target);
         }
     }
 
@@ -78,7 +84,7 @@ record UpdateReviews(Optional<SubmitHook> hook, Reads reads, LeaderCalls leader)
     }
 
     private Verdict unseen(UpdateJobRequest update) {
-        return new Verdict(update, Optional.empty(), List.of(), hook.isPresent());
+        return new Verdict(update, Optional.empty(), List.of(), hook.isPresent(), false);
     }
 
     private CompletableFuture<List<Verdict>> verdicts(
@@ -162,6 +168,7 @@ record UpdateReviews(Optional<SubmitHook> hook, Reads reads, LeaderCalls leader)
             warnings.add("the site's submit hook has amended the update of job "
                     + review.job().getName());
         }
-        return new Verdict(amended.build(), review.refusal(), warnings, false);
+        return new Verdict(
+                amended.build(), review.refusal(), warnings, false, amended.getPriority() != update.getPriority());
     }
 }

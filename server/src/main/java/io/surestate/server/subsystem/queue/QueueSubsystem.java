@@ -22,7 +22,7 @@ public final class QueueSubsystem implements Subsystem {
             ServerContext server,
             SchedulingLoop scheduling,
             RemoteJobs remote,
-            BiFunction<ClusterState, Job, Job> classify) {
+            BiFunction<ClusterState, Job, Job> completeDraft) {
         queries = new QueueQueries(
                 server.controllers(),
                 scheduling,
@@ -32,7 +32,7 @@ public final class QueueSubsystem implements Subsystem {
                         server.controllers().monotonicNanos()),
                 server.threads().worker("surestate-queue", QueueQueries.WAITING_MAX),
                 server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX));
-        service = new SchedulingService(server.mutations(), queries, classify, server.api());
+        service = new SchedulingService(server.mutations(), queries, completeDraft, server.api());
     }
 
     public QueueQueries queries() {

@@ -51,11 +51,11 @@ import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.JobAdmission;
-import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.TypeAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -71,12 +71,15 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     private final Reads reads;
     private final ReadPool pool;
     private final LeaderCalls leader;
-    private final BiFunction<ClusterState, Job, Job> classify;
+    private final BiFunction<ClusterState, Job, Job> completeDraft;
 
-    /** @param classify gives a draft the type that a submission would get */
+    /** @param completeDraft gives a draft the classes, the defaults and the type that a submission would get */
     public SchedulingService(
-            Mutations mutations, QueueQueries queries, BiFunction<ClusterState, Job, Job> classify, ApiContext api) {
-        this.classify = classify;
+            Mutations mutations,
+            QueueQueries queries,
+            BiFunction<ClusterState, Job, Job> completeDraft,
+            ApiContext api) {
+        this.completeDraft = completeDraft;
         this.mutations = mutations;
         this.queries = queries;
         this.reads = api.reads();
@@ -99,15 +102,16 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         PutTenant.Builder command = PutTenant.newBuilder()
                 .setTenant(PolicyAdmission.tenant(request.getTenant()))
                 .setCreate(create);
-        return mutate(
+        return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
-                request.getHeader(),
+                Authorizer.tenant(request.getHeader().getTenant()),
                 Envelope.newBuilder().setPutTenant(command),
+                view -> Problems.belowLevel(view, TenantHandler.levelFor(command.getTenant())),
                 done -> PutTenantResponse.newBuilder()
                         .setTenant(done.outcome().getTenant())
                         .setRevision(done.revision())
-                        .build());
+                        .build()));
     }
 
     @Override
@@ -300,7 +304,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     private Job draft(ClusterState state, Job request, String tenant) {
         Job valid = JobAdmission.admit(request, tenant, Callers.current().getPrincipal());
-        return classify.apply(state, JobSubmissions.withDefaults(state, TypeAdmission.admit(request.getSpec(), valid)));
+        return completeDraft.apply(state, TypeAdmission.admit(request.getSpec(), valid));
     }
 
     /** @param whole whether the caller may learn why the job has its type, which quotes its command */

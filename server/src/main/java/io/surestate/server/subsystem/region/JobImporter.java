@@ -24,6 +24,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.replication.commit.GroupCommit;
 import io.surestate.server.subsystem.job.JobSubmissions;
+import io.surestate.server.subsystem.job.PriorityAdmission;
 import io.surestate.server.subsystem.queue.QueueQueries;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
@@ -116,6 +117,7 @@ public record JobImporter(
         Job job = submissions.completed(view, JobSubmissions.admit(renamed(sent, origin), tenant, principal));
         submissions
                 .refusal(view, job, false)
+                .or(() -> PriorityAdmission.refusal(view.state(), tenant, spec.getPriority()))
                 .or(() -> memory.refusal(
                         view.state(),
                         Envelope.newBuilder()

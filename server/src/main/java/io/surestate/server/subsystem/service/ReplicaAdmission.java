@@ -13,6 +13,7 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.request.StateMemoryLimit;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.JobSubmissions;
+import io.surestate.server.subsystem.job.PriorityAdmission;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.List;
@@ -55,8 +56,10 @@ public record ReplicaAdmission(JobSubmissions submissions, StateMemoryLimit memo
         ServiceVersion version =
                 Services.version(service).toBuilder().setPrincipal(principal).build();
         try {
-            return submissions
-                    .refusal(view, completed(view, ServiceStep.request(service, version, List.of())), false)
+            Job job = completed(view, ServiceStep.request(service, version, List.of()));
+            return PriorityAdmission.refusal(
+                            view.state(), job.getTenant(), job.getSpec().getPriority())
+                    .or(() -> submissions.refusal(view, job, false))
                     .map(ReplicaAdmission::aboutTemplate);
         } catch (Refused refused) {
             return Optional.of(aboutTemplate(refused));

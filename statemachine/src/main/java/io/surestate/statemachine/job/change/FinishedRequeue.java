@@ -90,6 +90,10 @@ final class FinishedRequeue {
                 .clearFailuresSinceCheckpoint()
                 .clearIgnoredFailures()
                 .clearPrologFailures();
+        if (job.hasElement() && JobArrays.arrayOf(txn, job).getStatus().getHeldByOperator()) {
+            edit.job().getSpecBuilder().setHeld(true);
+            edit.status().setHeldByOperator(true);
+        }
         edit.terminate(EndCode.END_CODE_REQUEUED);
         edit.event(JobEventKind.JOB_EVENT_KIND_RESTARTING, "it had finished");
         SubmitJobHandler.addTasks(txn, edit.commit());

@@ -99,7 +99,7 @@ public final class RequeueJobHandler {
         if (!command.getHold()) {
             return job;
         }
-        Job held = HeldJobs.setHeld(txn, job, true);
+        Job held = HeldJobs.request(txn, job, true, command.getByOperator());
         if (!command.getSpecialExit() || !txn.hasLevel(FeatureLevels.REQUEUE_FINISHED)) {
             return held;
         }

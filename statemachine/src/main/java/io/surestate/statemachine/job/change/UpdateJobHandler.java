@@ -56,8 +56,20 @@ public final class UpdateJobHandler {
         if (!command.hasHeld()) {
             return Outcomes.job(job);
         }
-        txn.state().elements(job).forEach(element -> HeldJobs.setHeld(txn, element.job(), command.getHeld()));
-        return Outcomes.job(HeldJobs.setHeld(txn, job, command.getHeld()));
+        boolean held = command.getHeld();
+        if (HeldJobs.isForbidden(job, held, command.getByOperator())) {
+            return heldByOperator(job);
+        }
+        txn.state()
+                .elements(job)
+                .forEach(element -> HeldJobs.request(txn, element.job(), held, command.getByOperator()));
+        return Outcomes.job(HeldJobs.request(txn, job, held, command.getByOperator()));
+    }
+
+    private static Outcome heldByOperator(Job job) {
+        return Outcomes.rejected(
+                ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                "job: " + job.getName() + " is held by an operator (expected: an operator or admin to release it)");
     }
 
     /** The generation stays, so that the scheduler's plans remain valid. */
@@ -101,6 +113,9 @@ public final class UpdateJobHandler {
         if (JobTimers.isEnding(job)) {
             return Optional.of(LiveJobs.illegal(job, "a job that is not ending"));
         }
+        if (command.hasHeld() && HeldJobs.isForbidden(job, command.getHeld(), command.getByOperator())) {
+            return Optional.of(heldByOperator(job));
+        }
         TenantLimits limits = txn.state().policy().limits(job.getTenant());
         Optional<Outcome> priority =
                 command.hasPriority() && !(command.getMayRaise() && txn.hasLevel(FeatureLevels.OPERATOR_PRIORITY))
@@ -118,7 +133,8 @@ public final class UpdateJobHandler {
     }
 
     private static Job amend(StateTransaction txn, Job before, AmendJob command) {
-        Job job = command.hasHeld() ? HeldJobs.setHeld(txn, before, command.getHeld()) : before;
+        Job job =
+                command.hasHeld() ? HeldJobs.request(txn, before, command.getHeld(), command.getByOperator()) : before;
         JobEdit edit = new JobEdit(txn, job);
         List<String> changes = new ArrayList<>();
         new TimeLimitUpdate(txn, command).applyTo(edit, job).ifPresent(changes::add);

@@ -7,6 +7,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.StallLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
@@ -27,6 +28,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.job.limits.GraceLimits;
 import io.surestate.statemachine.node.AgentVersions;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -211,6 +213,7 @@ final class DesiredTasks {
     private static DesiredTask desired(JobEntry entry, GangRanks rankCache, Task task, Allocation allocation) {
         Job job = entry.job();
         long checkpointRequest = rankCache.checkpointRequest(entry);
+        GraceLimits grace = new GraceLimits(rankCache.state(), job);
 
         DesiredTask.Builder desired = DesiredTask.newBuilder()
                 .setAllocation(allocation)
@@ -224,7 +227,7 @@ final class DesiredTasks {
                 .setCheckpointFirst(job.getStatus().getPlannedStop() || (checkpointRequest != 0 && task.getLeaving()))
                 .setCheckpointRequest(checkpointRequest)
                 .setIgnoreCordons(job.getSpec().getIgnoreCordons())
-                .setGraceMillis(graceMillis(job.getSpec()))
+                .setGraceMillis(grace.stopMillis(graceMillis(job.getSpec())))
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
         if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {
             desired.setPrincipal(job.getPrincipal()).setLogin(job.hasLogin());
@@ -254,7 +257,8 @@ final class DesiredTasks {
             desired.setCurrentTimeLimitMillis(job.getSpec().getTimeLimitMillis());
         }
         if (job.getSpec().hasCheckpoint()) {
-            desired.setCheckpoint(job.getSpec().getCheckpoint());
+            CheckpointPolicy policy = job.getSpec().getCheckpoint();
+            desired.setCheckpoint(policy.toBuilder().setGraceMillis(grace.checkpointMillis(policy.getGraceMillis())));
         }
         return desired.build();
     }

@@ -11,6 +11,7 @@ import io.surestate.api.v1.ReadinessProbe;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskProbe;
+import io.surestate.statemachine.job.limits.GraceLimits;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 
@@ -28,7 +29,8 @@ final class ReplicaTasks {
         }
         boolean isProbed = task.getIndex() == 0 && task.getGroup().equals(Services.probedGroup(job));
         if (desired.getStop() && isOrderly(job.getStatus())) {
-            long delay = job.getReplicaOf().getStopDelayMillis();
+            long delay =
+                    new GraceLimits(state, job).stopMillis(job.getReplicaOf().getStopDelayMillis());
             replica.setStopDelayMillis(isProbed ? delay : delayOfOthers(state, job, delay + desired.getGraceMillis()));
         } else if (!desired.getStop() && isProbed) {
             replica.setProbe(probe(state, job, desired.getAllocation()));

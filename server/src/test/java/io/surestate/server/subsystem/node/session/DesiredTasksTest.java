@@ -3,9 +3,16 @@ package io.surestate.server.subsystem.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.surestate.api.v1.CheckpointSignal;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.GangNode;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Tenant;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
 import io.surestate.server.fixture.BatchCluster;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class DesiredTasksTest {
@@ -23,6 +30,38 @@ class DesiredTasksTest {
                         .getTasksList())
                 .extracting(DesiredTask::getGraceMillis, DesiredTask::getGraceExplicit)
                 .containsExactly(tuple(5_000L, false), tuple(30_000L, false), tuple(2_000L, true));
+    }
+
+    @Test
+    void noGraceExceedsTheTenantsLimitsOrMultipliesTheTimeLimit() {
+        Consumer<JobSpec.Builder> patient = spec -> spec.setStopGraceMillis(3_600_000)
+                .getCheckpointBuilder()
+                .setIntervalMillis(60_000)
+                .setSignal(CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1);
+        Tenant.Builder strict = Tenant.newBuilder().setName("strict").setWeight(1);
+        strict.getLimitsBuilder().setMaxStopGraceMillis(3_000).setMaxCheckpointGraceMillis(4_000);
+        Tenant.Builder lenient = Tenant.newBuilder().setName("lenient").setWeight(1);
+        lenient.getLimitsBuilder().setMaxStopGraceMillis(0);
+        cluster.run(Envelope.newBuilder()
+                .setPutResources(PutResources.newBuilder()
+                        .addResources(ConfigResource.newBuilder().setTenant(strict))
+                        .addResources(ConfigResource.newBuilder().setTenant(lenient))));
+
+        cluster.submit("unlimited", patient);
+        cluster.submit("short", patient.andThen(spec -> spec.setTimeLimitMillis(5_000)));
+        cluster.submit("strict", "one", patient);
+        cluster.submit("lenient", "two", patient);
+
+        assertThat(DesiredTasks.of(new GangRanks(cluster.server.state()), "n1", StartData.NONE)
+                        .getTasksList())
+                .extracting(
+                        DesiredTask::getGraceMillis,
+                        task -> task.getCheckpoint().getGraceMillis())
+                .containsExactly(
+                        tuple(120_000L, 600_000L),
+                        tuple(30_000L, 30_000L),
+                        tuple(3_000L, 4_000L),
+                        tuple(3_600_000L, 600_000L));
     }
 
     @Test

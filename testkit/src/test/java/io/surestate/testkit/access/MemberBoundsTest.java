@@ -1,0 +1,161 @@
+package io.surestate.testkit.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shows what a member cannot do on a secured cluster without any setting. Each case has a tenant of its own. */
+@Tag("slow")
+class MemberBoundsTest {
+    @TempDir
+    private static Path directory;
+
+    private static SecuredCluster cluster;
+    private static String admin;
+
+    @BeforeAll
+    static void start() {
+        cluster = new SecuredCluster(directory);
+        admin = cluster.bootstrapToken;
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String member(String tenant) {
+        return cluster.token("in-" + tenant + " --role member --tenant " + tenant);
+    }
+
+    private static String run(String token, String line) {
+        SecuredCluster.Result result = cluster.ssctl(token, line);
+        assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
+        return result.out().strip();
+    }
+
+    private static String refusal(String token, String line) {
+        SecuredCluster.Result result = cluster.ssctl(token, line);
+        assertThat(result.exitCode()).as("%s: %s", line, result).isNotZero();
+        return result.err();
+    }
+
+    private static Path file(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    @Test
+    void everyWayOfSubmittingGetsTheSameDefaults() throws IOException {
+        String member = member("sizes");
+        run(member, "job run --name typed -- true");
+        run(member, "job submit -f " + file("job.yaml", "{name: filed, command: 'true'}"));
+        run(member, "job submit -f " + file("array.yaml", "{name: many, command: 'true', array: {indices: 0-1}}"));
+        run(member, "job submit -f " + file("kubernetes.yaml", """
+                apiVersion: batch/v1
+                kind: Job
+                metadata: {name: translated}
+                spec:
+                  template:
+                    spec:
+                      restartPolicy: Never
+                      containers: [{name: main, image: busybox, command: ["true"]}]
+                """));
+        String script = run(member, "slurm sbatch --parsable --wrap true");
+
+        for (String job : new String[] {"typed", "filed", "many_1", "translated"}) {
+            assertThat(run(member, "job get " + job + " -o yaml"))
+                    .containsPattern("cpu: .?100m")
+                    .containsPattern("memory: .?1Gi");
+        }
+        assertThat(run(member, "slurm squeue -h -j " + script + " -o %C,%m")).isEqualTo("1,1G");
+    }
+
+    @Test
+    void onlyAnOperatorRaisesAPriority() throws IOException {
+        String member = member("ranks");
+        String service = "service: {name: chat, replicas: 1, template: {priority: 1, ports: [http], command: serve}}";
+        run(member, "job run --name low --priority -5 --array 0-3 -- true");
+        run(member, "job update low --priority 0");
+
+        for (String line : new String[] {
+            "job run --priority 1 -- true",
+            "job run --priority 1 --array 0-3 -- true",
+            "job update low --priority 1",
+            "job update low_2 --priority 1",
+            "slurm sbatch --nice=-1 --wrap true",
+            "slurm sbatch --priority=2001 --wrap true",
+            "apply -f " + file("service.yaml", service)
+        }) {
+            assertThat(refusal(member, line)).contains("at most 0", "maxPriority");
+        }
+
+        String number = run(member, "slurm sbatch --parsable --wrap true");
+        run(admin, "slurm scontrol update JobId=" + number + " Nice=-9");
+        run(member, "job update " + number + " --priority 8");
+        assertThat(refusal(member, "job update " + number + " --priority 9")).contains("at most 0");
+        run(member, "slurm scancel " + number);
+        assertThat(refusal(member, "slurm scontrol requeue " + number)).contains("at most 0");
+
+        run(admin, "tenant create ranks --max-priority 5");
+        run(member, "job run --priority 5 -- true");
+    }
+
+    @Test
+    void onlyAnOperatorReleasesAnOperatorsHold() {
+        String member = member("holds");
+        String number = run(member, "slurm sbatch --parsable --hold --wrap true");
+        String reason = "slurm squeue -h -o %r -j " + number;
+
+        run(admin, "slurm scontrol hold " + number);
+        run(member, "job hold " + number);
+        run(member, "slurm scontrol requeuehold " + number);
+        run(member, "slurm scancel " + number);
+        run(member, "slurm scontrol requeue " + number);
+        assertThat(refusal(member, "job release " + number)).contains("held by an operator");
+        refusal(member, "slurm scontrol release " + number);
+        refusal(member, "slurm scontrol update JobId=" + number + " Priority=1000");
+        assertThat(run(member, reason)).isEqualTo("JobHeldAdmin");
+
+        run(admin, "slurm scontrol release " + number);
+        run(admin, "slurm scontrol uhold " + number);
+        assertThat(run(member, reason)).isEqualTo("JobHeldUser");
+        run(member, "slurm scontrol release " + number);
+    }
+
+    @Test
+    void anOperatorsHoldCoversTheElementsOfAnArray() {
+        String member = member("arrays");
+        run(member, "job run --name part --array 0-3 -- true");
+        run(admin, "job hold --tenant arrays part_1");
+        run(member, "job hold part");
+        run(member, "job release part");
+        assertThat(run(member, "job get part_1 -o yaml")).contains("heldByOperator: true");
+        assertThat(run(member, "job get part_0 -o yaml")).doesNotContain("held:");
+
+        String whole = run(member, "slurm sbatch --parsable --array 0-9999%2 --wrap true");
+        run(member, "slurm scancel " + whole + "_0");
+        run(admin, "slurm scontrol hold " + whole);
+        run(member, "slurm scontrol requeue " + whole + "_0");
+        for (String id : new String[] {"", "_0", "_1", "_9000"}) {
+            assertThat(refusal(member, "job release " + whole + id)).contains("held by an operator");
+        }
+    }
+
+    @Test
+    void aGracePeriodIsBounded() {
+        String member = member("patient");
+        run(member, "job run --stop-grace 2m -- true");
+        assertThat(refusal(member, "job run --stop-grace 1h -- true")).contains("at most 2 min", "maxStopGrace");
+
+        run(admin, "tenant create patient --max-stop-grace 1h --max-checkpoint-grace 1m");
+        run(member, "job run --stop-grace 1h -- true");
+        assertThat(run(member, "tenant get patient")).containsPattern("Max checkpoint grace: +1m");
+    }
+}
