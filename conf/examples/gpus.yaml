@@ -1,7 +1,6 @@
 # Two groups placed in one atomic plan; needs a cluster with GPUs, or: ssctl dev --fake-nodes 100x8
 name: train
 type: AI_TRAINING
-priority: 10
 groups:
   - name: worker
     count: 16

@@ -39,8 +39,8 @@ spec:
                   description: "Resources, with numbers of whole devices of any model."
                   type: object
                   properties:
-                    cpu: {description: "CPU, up to 1,024 cores. Whole cores are exclusive; a fraction is a share of one more core. Default: 0, neither reserved nor limited.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
-                    memory: {description: "Memory request and limit, up to 2^50 bytes. Default: 0, neither reserved nor limited.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                    cpu: {description: "CPU, up to 1,024 cores. Whole cores are exclusive; a fraction is a share of one more core. Default: with GPUs or NPUs, their share of the node's cores; otherwise 100m with `cpuBurst`.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                    memory: {description: "Memory request and limit, up to 2^50 bytes. Default: with GPUs or NPUs, their share of the node's memory; otherwise up to 1Gi for each core.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                     devices:
                       description: "Device requests, each met by different devices; at most 1,024 devices in total. Default: none."
                       type: array
@@ -321,11 +321,11 @@ spec:
                       name: {description: "Group name: a DNS label, unique in the job. Required.", type: string}
                       count: {description: "Number of tasks, 1 to 10,000. All or none are placed, unless `minCount` is set. Default: 1 in job files; gRPC requires it.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                       resources:
-                        description: "Resources of each task. Default: none."
+                        description: "Resources of each task. Default: those of `cpu` and `memory`."
                         type: object
                         properties:
-                          cpu: {description: "CPU, up to 1,024 cores. Whole cores are exclusive; a fraction is a share of one more core. Default: 0, neither reserved nor limited.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
-                          memory: {description: "Memory request and limit, up to 2^50 bytes. Default: 0, neither reserved nor limited.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                          cpu: {description: "CPU, up to 1,024 cores. Whole cores are exclusive; a fraction is a share of one more core. Default: with GPUs or NPUs, their share of the node's cores; otherwise 100m with `cpuBurst`.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                          memory: {description: "Memory request and limit, up to 2^50 bytes. Default: with GPUs or NPUs, their share of the node's memory; otherwise up to 1Gi for each core.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                           devices:
                             description: "Device requests, each met by different devices; at most 1,024 devices in total. Default: none."
                             type: array
@@ -595,7 +595,7 @@ spec:
                     interval: {description: "How often tasks should publish a checkpoint, 100ms to 7d; passed as `SURESTATE_CHECKPOINT_INTERVAL_MILLIS`. Required.", type: string}
                     where: {description: "Directory with the same absolute path on every node. If it is on a node's own disk, the job stays on that node. Default: the agent's `checkpointDir`.", type: string}
                     signal: {description: "Signal that requests a checkpoint at each interval and before a planned stop. It is sent to the task's main process if that handles it. Default: none. Values: SIGUSR1, SIGUSR2, SIGHUP.", type: string, pattern: '(?i)^(SIGUSR1|SIGUSR2|SIGHUP)$'}
-                    grace: {description: "With `signal`, how long a planned stop waits for a new checkpoint; 1s to 10m. Default: 10m.", type: string}
+                    grace: {description: "With `signal`, how long a planned stop waits for a new checkpoint; 1s to 10m, and cut to the tenant's `maxCheckpointGrace`. Default: 10m.", type: string}
                     rollBackAfter: {description: "After so many attempts have resumed from a step and failed without committing another, the job goes back to the newest earlier step that is kept; at once if the step was deleted. 1 to `retry.maxAttempts` minus 2. Default: it never does.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     roll_back_after: {description: "This is another spelling of rollBackAfter.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 onLeaseEnd: {description: "What happens to tasks when their node's lease expires. Default: `STOP` for jobs with checkpoints, `savesState`, elastic groups or spares, else `KEEP`. Values: STOP, KEEP.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
@@ -647,7 +647,7 @@ spec:
                   properties:
                     signal: {type: string}
                     before: {type: string}
-                stopGrace: {description: "Time between SIGTERM and SIGKILL when a task is stopped, 1s to 1h; the agent's `stopGraceMax` limits it. Default: 5s, or 30s for a job of sbatch, or the agent's `stopGrace` if that is longer.", type: string}
+                stopGrace: {description: "Time between SIGTERM and SIGKILL when a task is stopped, from 1s to the tenant's `maxStopGrace`, which is 2m by default. Default: 5s, or 30s for a job of sbatch, or the agent's `stopGrace` if that is longer.", type: string}
                 stop_grace: {description: "This is another spelling of stopGrace.", type: string}
                 trusted: {description: "Run only on nodes with a valid attestation verdict, and give the job's secrets to no others. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 classification:

@@ -53,19 +53,23 @@ spec:
                 preempt_lower_priority: {description: "This is another spelling of preemptLowerPriority.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 limits:
-                  description: "Limits on the jobs that one tenant submits. An absent field is inherited from the nearest ancestor that has it, and then from the cluster's settings; where none has it, there is no limit."
+                  description: "Limits on the jobs that one tenant submits. An absent field is inherited from the nearest ancestor that has it, and then from the cluster's settings; where none has it, it has its default or there is no limit."
                   type: object
                   properties:
                     maxPendingJobs: {description: "Jobs that may be pending at once, counting each element of an array; 0 to 1000000000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     max_pending_jobs: {description: "This is another spelling of maxPendingJobs.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     maxPendingTasks: {description: "Tasks that those jobs may have together; 0 to 1000000000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     max_pending_tasks: {description: "This is another spelling of maxPendingTasks.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
-                    maxPriority: {description: "The highest priority of a job; 0 to 1000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
+                    maxPriority: {description: "The highest priority of a job; 0 to 1000. Default: 0, except for admins and operators.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     max_priority: {description: "This is another spelling of maxPriority.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     defaultTimeLimit: {description: "The time limit of a job that states none, cut to maxTimeLimit; 1s to 3650d, or 0 for maxTimeLimit.", type: string}
                     default_time_limit: {description: "This is another spelling of defaultTimeLimit.", type: string}
                     maxTimeLimit: {description: "The longest time limit of a job; 1s to 3650d, or 0 for no maximum.", type: string}
                     max_time_limit: {description: "This is another spelling of maxTimeLimit.", type: string}
+                    maxStopGrace: {description: "The longest stopGrace of a job, and stopDelay of a service; 1s to 1h, or 0 for no maximum. Default: 2m.", type: string}
+                    max_stop_grace: {description: "This is another spelling of maxStopGrace.", type: string}
+                    maxCheckpointGrace: {description: "The longest time for which a planned stop waits for a checkpoint; 1s to 10m, or 0 for no maximum. Default: 10m.", type: string}
+                    max_checkpoint_grace: {description: "This is another spelling of maxCheckpointGrace.", type: string}
                 idlePolicy:
                   description: "Absent = that of the nearest ancestor that has one."
                   type: object
@@ -232,7 +236,7 @@ spec:
                 leaseMargin: {description: "Extra wait after the lease before a node is declared lost; 100ms to 1m. Default: 2s.", type: string}
                 lease_margin: {description: "This is another spelling of leaseMargin.", type: string}
                 heartbeat: {description: "Interval of agent heartbeats; 100ms to 1m, and at most a third of the lease. Default: 1s.", type: string}
-                reserveAfter: {description: "How long a job waits for a backfill reservation where time limits give it no start; 1s to 30d. Default: 5m.", type: string}
+                reserveAfter: {description: "How long a job waits for a backfill reservation where time limits give it no start, and for the minReady of another tenant's service; 1s to 30d. Default: 5m.", type: string}
                 reserve_after: {description: "This is another spelling of reserveAfter.", type: string}
                 holdDown: {description: "How long a device must stay healthy after its second fault, doubling with each further one; 1s to 1d. Default: 1h.", type: string}
                 hold_down: {description: "This is another spelling of holdDown.", type: string}
@@ -246,12 +250,16 @@ spec:
                     max_pending_jobs: {description: "This is another spelling of maxPendingJobs.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     maxPendingTasks: {description: "Tasks that those jobs may have together; 0 to 1000000000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     max_pending_tasks: {description: "This is another spelling of maxPendingTasks.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
-                    maxPriority: {description: "The highest priority of a job; 0 to 1000.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
+                    maxPriority: {description: "The highest priority of a job; 0 to 1000. Default: 0, except for admins and operators.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     max_priority: {description: "This is another spelling of maxPriority.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*|infinite|unlimited)$'}
                     defaultTimeLimit: {description: "The time limit of a job that states none, cut to maxTimeLimit; 1s to 3650d, or 0 for maxTimeLimit.", type: string}
                     default_time_limit: {description: "This is another spelling of defaultTimeLimit.", type: string}
                     maxTimeLimit: {description: "The longest time limit of a job; 1s to 3650d, or 0 for no maximum.", type: string}
                     max_time_limit: {description: "This is another spelling of maxTimeLimit.", type: string}
+                    maxStopGrace: {description: "The longest stopGrace of a job, and stopDelay of a service; 1s to 1h, or 0 for no maximum. Default: 2m.", type: string}
+                    max_stop_grace: {description: "This is another spelling of maxStopGrace.", type: string}
+                    maxCheckpointGrace: {description: "The longest time for which a planned stop waits for a checkpoint; 1s to 10m, or 0 for no maximum. Default: 10m.", type: string}
+                    max_checkpoint_grace: {description: "This is another spelling of maxCheckpointGrace.", type: string}
                 tenant_limits:
                   description: "This is another spelling of tenantLimits."
                   type: object
@@ -266,6 +274,10 @@ spec:
                     default_time_limit: {type: string}
                     maxTimeLimit: {type: string}
                     max_time_limit: {type: string}
+                    maxStopGrace: {type: string}
+                    max_stop_grace: {type: string}
+                    maxCheckpointGrace: {type: string}
+                    max_checkpoint_grace: {type: string}
                 repairPercent: {description: "Share of the nodes that may be in repair at one time, but at least one node; 1 to 100, or 0 for no repairs. Default: 10.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 repair_percent: {description: "This is another spelling of repairPercent.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 drainPercent: {description: "Automatic drains pause while checks fail on more than this share of the nodes, and on more than one; 1 to 100, or 0 for no such drains. Default: 25.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -910,7 +922,7 @@ spec:
                 default_time_limit: {description: "This is another spelling of defaultTimeLimit.", type: string}
                 maxTimeLimit: {description: "Default: none.", type: string}
                 max_time_limit: {description: "This is another spelling of maxTimeLimit.", type: string}
-                defaultMemoryPerCpu: {description: "Of a partition: what Slurm's commands request for each CPU if they are given no memory. Default: 1Gi.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                defaultMemoryPerCpu: {description: "Of a partition: the memory for each CPU of a job that states none. Default: as without a partition.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                 default_memory_per_cpu: {description: "This is another spelling of defaultMemoryPerCpu.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                 minJob:
                   description: "The least that a job must get."
