@@ -44,6 +44,11 @@ class SupernodesTest {
         return job;
     }
 
+    private static Job.Builder sharing(Job.Builder job) {
+        job.getSpecBuilder().setImexChannel("shared").getTopologyBuilder().setWithin("nvlink");
+        return job;
+    }
+
     private List<String> nodesByRank(String name) {
         return cluster.state().job(cluster.live(name).getUid()).orElseThrow().tasks().stream()
                 .map(Task::getNode)
@@ -75,9 +80,9 @@ class SupernodesTest {
     @Test
     void aJobWithoutAChannelWaitsForOneAndBlocksNobody() {
         nodes("a", 2, "n1", "n2");
-        cluster.submit(job("t", "holder", 2, 1, HOUR));
+        cluster.submit(sharing(job("t", "holder", 2, 1, HOUR)));
         cluster.run(job("t", "waits", 2, 1, HOUR));
-        cluster.run(job("t", "single", 1, 8, 3 * HOUR));
+        cluster.run(sharing(job("t", "single", 1, 8, HOUR)));
         cluster.run(job("t", "wide", 2, 8, HOUR));
 
         assertThat(cluster.runningNames()).containsExactlyInAnyOrder("holder", "single");
@@ -104,6 +109,15 @@ class SupernodesTest {
     }
 
     @Test
+    void aJobWithOneGpuTaskWaitsForAChannelToo() {
+        nodes("a", 2, "n1");
+        cluster.submit(job("t", "first", 1, 1, HOUR));
+        cluster.run(job("t", "second", 1, 1, 2 * HOUR));
+
+        assertThat(cluster.waitReason("second")).isEqualTo("IMEX_CHANNEL a");
+    }
+
+    @Test
     void aJobTakesADomainThatHasAChannel() {
         nodes("a", 2, "n1");
         cluster.run(job("t", "holder", 2, 1, HOUR));
@@ -115,7 +129,7 @@ class SupernodesTest {
 
     @Test
     void nobodyIsPreemptedForAJobThatWouldGetNoChannel() {
-        nodes("a", 2, "n1");
+        nodes("a", 3, "n1");
         cluster.tenant("t", tenant -> tenant.setPreemptLowerPriority(true));
         cluster.run(job("other", "holder", 2, 1, HOUR));
         cluster.run(job("t", "low", 1, 6, HOUR));

@@ -16,6 +16,7 @@ import io.surestate.log.v1.SubmitJob;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DefaultResourcesTest {
     private final BatchCluster cluster = new BatchCluster();
-    private final JobSubmissions submissions =
-            new JobSubmissions(new Feasibility(DefaultScheduler.probing()), (state, job) -> job);
+    private final Feasibility feasibility = new Feasibility(DefaultScheduler.probing());
 
     private void node(String name, int cores, long gibibytes, int gpus, String model) {
         cluster.node(name, cores, spec -> {
@@ -53,7 +53,11 @@ class DefaultResourcesTest {
         main.mergeFrom(TextFormat.parse(group, TaskGroup.class)).addCommand("true");
         Job.Builder job = Job.newBuilder().setName("of-" + tenant);
         job.getSpecBuilder().addGroups(main);
-        return submissions.completed(cluster.view(), JobSubmissions.admit(job.build(), tenant, "anonymous"));
+        ClusterState state = cluster.view().state();
+        Job admitted = JobSubmissions.admit(job.build(), tenant, "anonymous");
+        Job classed = DefaultResources.beforeLearning(
+                state, feasibility, admitted, sized -> JobSubmissions.withDefaults(state, sized));
+        return DefaultResources.afterLearning(state, feasibility, classed);
     }
 
     private String size(String group) throws TextFormat.ParseException {
