@@ -139,23 +139,24 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 .sum();
     }
 
+    /** An amount of 0 is left to the servers. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-    -J plain                                    | 1        | 1  | 512  | 0
+    -J plain                                    | 1        | 1  | 0    | 0
     -N2 --ntasks-per-node 4 -c2 --mem=4gb       | 4(x2)    | 8  | 4096 | 0
     -n 40 --mem-per-cpu=100                     | 14,13(x2)| 14 | 1400 | 0
     -n 8 --tasks-per-node=4 --mem=1M            | 4(x2)    | 4  | 256  | 0
-    -N 4 -n 2                                   | 1(x2)    | 1  | 512  | 0
-    -N 1-4 -n 32                                | 16(x2)   | 16 | 8192 | 0
-    -w n[1-3]                                   | 1(x3)    | 1  | 512  | 0
-    --gres=gpu                                  | 1        | 1  | 512  | 1
-    --gres=gpu:v100                             | 1        | 1  | 512  | 1
-    --gres gpu:3090:2,scratch:10                | 1        | 1  | 512  | 2
-    --gres=gpu:0                                | 1        | 1  | 512  | 0
+    -N 4 -n 2                                   | 1(x2)    | 1  | 0    | 0
+    -N 1-4 -n 32                                | 16(x2)   | 16 | 0    | 0
+    -w n[1-3]                                   | 1(x3)    | 1  | 0    | 0
+    --gres=gpu                                  | 1        | 0  | 0    | 1
+    --gres=gpu:v100                             | 1        | 0  | 0    | 1
+    --gres gpu:3090:2,scratch:10                | 1        | 0  | 0    | 2
+    --gres=gpu:0                                | 1        | 1  | 0    | 0
     -G 16 --cpus-per-gpu=2 --mem-per-gpu=1G     | 1(x2)    | 16 | 8192 | 8
-    -N2 --gpus-per-node=a100:4 --ntasks-per-gpu=1 | 4(x2)  | 4  | 2048 | 4
-    -n 12 --gpus-per-task=1                     | 6(x2)    | 6  | 3072 | 6
-    --gpus=4 --gpus-per-task=2 --cpus-per-t=3   | 2        | 6  | 3072 | 4
+    -N2 --gpus-per-node=a100:4 --ntasks-per-gpu=1 | 4(x2)  | 0  | 0    | 4
+    -n 12 --gpus-per-task=1                     | 6(x2)    | 0  | 0    | 6
+    --gpus=4 --gpus-per-task=2 --cpus-per-t=3   | 2        | 6  | 0    | 4
     """)
     void computesEachNodesShare(String options, String tasks, long cpus, long mebibytes, int gpus) {
         JobSpec spec = translate("#SBATCH " + options);

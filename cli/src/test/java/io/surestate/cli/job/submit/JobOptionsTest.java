@@ -81,7 +81,7 @@ class JobOptionsTest {
                         .getGroups(0)
                         .getResources())
                 .isEqualTo(submit(
-                                "{name: a, command: x, resources: {cpu: 100m, cpuBurst: true, memory: 1Gi, power: {max: 400W, min: 200W}, cpuFrequency: 2GHz, pooledMemory: 1Ti, pooledStorage: 2Ti}}",
+                                "{name: a, command: x, resources: {memory: 1Gi, power: {max: 400W, min: 200W}, cpuFrequency: 2GHz, pooledMemory: 1Ti, pooledStorage: 2Ti}}",
                                 "job submit -f -")
                         .getGroups(0)
                         .getResources());
@@ -151,7 +151,7 @@ class JobOptionsTest {
     priority: -3
     groups:
       - {name: main, count: 4, command: [x], env: {DATA: /d}, workingDir: /w, output: out/%x.log, error: e.log,
-         nodeSelector: [ssd], exclusive: true, resources: {cpu: 100m, cpuBurst: true, memory: 4Gi, devices: [{kind: GPU, count: 2}]}}
+         nodeSelector: [ssd], exclusive: true, resources: {memory: 4Gi, devices: [{kind: GPU, count: 2}]}}
     """, "job submit -f -"));
     }
 
@@ -204,22 +204,14 @@ class JobOptionsTest {
     }
 
     @Test
-    void onlyTheDefaultMemoryShrinksOnSmallNodes() {
-        ErrorDetail tooLarge = FakeCluster.refusal(ErrorCode.ERROR_CODE_UNSATISFIABLE, "does not fit");
-        cluster.refusals.addAll(List.of(tooLarge, tooLarge, tooLarge));
-
-        assertThat(ssctl("", "job run --memory 1048576 -- x").code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(ssctl("", "job run -- x").err()).contains("each task gets 64Mi");
-        assertThat(cluster.submitted)
-                .extracting(request ->
-                        request.getJob().getSpec().getGroups(0).getResources().getMemoryBytes() >> 20)
-                .containsExactly(1L, 1024L, 256L, 64L);
+    void whatAJobLeavesOutIsLeftToTheServers() {
+        assertThat(submit("", "job run -- x").getGroups(0).getResources()).isEqualTo(Resources.getDefaultInstance());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"job run --dry-run --follow -- x", "job submit --dry-run --wait -f -"})
     void aDryRunPrintsTheJob(String line) {
-        assertThat(ssctl("#!/bin/sh", line).out()).contains("groups:", "1Gi");
+        assertThat(ssctl("#!/bin/sh", line).out()).contains("groups:");
         assertThat(cluster.submitted)
                 .singleElement()
                 .matches(request -> request.getHeader().getValidateOnly());
