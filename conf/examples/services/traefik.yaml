@@ -1,5 +1,5 @@
 # Traefik for a cluster of three servers. Keep this file private, and put traefik-servers.yaml and the cluster's ca.pem beside it.
-#   ssctl token create traefik --role viewer
+#   ssctl token create traefik --role router
 #   traefik --configfile traefik.yaml
 global: {checkNewVersion: false}
 entryPoints:

@@ -18,7 +18,10 @@ public final class Roles {
     public static final String BOOTSTRAP = "admin";
 
     /** The roles of people and programs, for messages and help texts. */
-    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, portal, viewer or metrics";
+    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, portal, viewer, router or metrics";
+
+    /** The role of a person or program for which none is named. */
+    public static final Role DEFAULT = Role.ROLE_MEMBER;
 
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
 
@@ -30,9 +33,13 @@ public final class Roles {
     }
 
     public static Optional<Role> named(String name) {
-        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_PORTAL).stream()
+        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_ROUTER).stream()
                 .filter(role -> name(role).equals(name))
                 .findFirst();
+    }
+
+    public static Role orDefault(Role requested) {
+        return requested == Role.ROLE_UNSPECIFIED ? DEFAULT : requested;
     }
 
     /** Why a Unix account of this name cannot be a principal. */
@@ -58,7 +65,7 @@ public final class Roles {
                 tenant.isEmpty()
                         ? Optional.empty()
                         : Optional.of(Names.message("tenant", tenant, "none: role " + name(role) + " is cluster-wide"));
-            case ROLE_SCHEDULER, ROLE_VIEWER ->
+            case ROLE_SCHEDULER, ROLE_VIEWER, ROLE_ROUTER ->
                 tenant.isEmpty() ? Optional.empty() : Names.subdomainProblem("tenant", tenant);
             case ROLE_USER, ROLE_MEMBER ->
                 tenant.isEmpty()

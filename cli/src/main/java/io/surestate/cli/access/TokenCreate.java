@@ -27,11 +27,11 @@ import picocli.CommandLine.Parameters;
 /** Generates a token and registers its hash ({@code ssctl token create}). */
 @Command(
         description =
-                "Create a bearer token and print it once. --tenant limits it to a tenant, and is required for users. A portal also gets the tenants below it.",
+                "Create a bearer token and print it once. --tenant limits it to a tenant, and is required for members and users. A portal also gets the tenants below it.",
         footer = {
             "",
             "Examples:",
-            "  ssctl token create alice --role user --tenant vision",
+            "  ssctl token create alice --tenant vision",
             "  ssctl token create hub --role portal --tenant research",
             "  ssctl token create prometheus --role metrics --ttl 365d"
         })
@@ -39,8 +39,8 @@ public final class TokenCreate extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "The principal, usually the account name on the nodes.")
     private String name = "";
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + Roles.CLIENT_ROLES + ". Default: user.")
-    private String role = "user";
+    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + Roles.CLIENT_ROLES + ". Default: member.")
+    private String role = Roles.name(Roles.DEFAULT);
 
     @Option(names = "--ttl", paramLabel = "DURATION", description = "Lifetime, 1s to 3650d. Default: 90d.")
     private String ttl = "90d";
@@ -56,7 +56,7 @@ public final class TokenCreate extends ClusterCommand {
     protected int execute(Session session) {
         Role parsed = Roles.named(role.toLowerCase(Locale.ROOT))
                 .orElseThrow(() -> CliException.usage(Names.message("--role", role, Roles.CLIENT_ROLES)));
-        if (parsed == Role.ROLE_USER && session.tenant().isEmpty()) {
+        if ((parsed == Role.ROLE_MEMBER || parsed == Role.ROLE_USER) && session.tenant().isEmpty()) {
             throw CliException.usage("--tenant: absent (expected: the user's tenant, such as --tenant default)");
         }
         Roles.clientProblem(name, parsed, session.tenant()).ifPresent(problem -> {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  ssctl cluster enrol node-17",
             "  ssctl cluster enrol server-4 --role server",
             "  ssctl cluster enrol login-1 --role login",
-            "  ssctl cluster enrol alice --role user --tenant vision"
+            "  ssctl cluster enrol alice --tenant vision"
         })
 public final class ClusterEnrol implements Callable<Integer> {
     private static final String ROLES = "agent, server, login, " + Roles.CLIENT_ROLES;
@@ -35,8 +35,8 @@ public final class ClusterEnrol implements Callable<Integer> {
     @Parameters(paramLabel = "HOST", description = HostSpec.SYNTAX + " as in init, or a client's name.")
     private String target = "";
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + ROLES + ". Default: agent.")
-    private String roleName = "agent";
+    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + ROLES + ". Default: member with --tenant, else agent.")
+    private String roleName = "";
 
     @Mixin
     private final DirectoryOption dir = new DirectoryOption();
@@ -54,6 +54,9 @@ public final class ClusterEnrol implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (roleName.isEmpty()) {
+            roleName = Roles.name(connection.tenant().isEmpty() ? Role.ROLE_AGENT : Roles.DEFAULT);
+        }
         Role role = Roles.named(roleName.toLowerCase(Locale.ROOT))
                 .orElseThrow(() -> CliException.usage(Names.message("--role", roleName, ROLES)));
         if (role != Role.ROLE_SERVER && !altNames.hosts().isEmpty()) {
@@ -71,7 +74,7 @@ public final class ClusterEnrol implements Callable<Integer> {
     private void enrolHost(ClusterDirectory directory, Role role) {
         if (!connection.tenant().isEmpty()) {
             throw CliException.usage(
-                    "--tenant: given for role " + roleName + " (expected: a client's role, such as --role user)");
+                    "--tenant: given for role " + roleName + " (expected: a client's role, such as --role member)");
         }
         HostSpec host = HostSpec.parse(target);
         Duration length = validity.length().orElse(ClusterDirectory.HOST_VALIDITY);

@@ -115,7 +115,9 @@ class ClusterSetupTest {
         assertThat(Certificates.describe(certificate("clients/alice/client.pem")))
                 .contains("CN=alice,OU=vision,O=user");
         assertThat(cluster("enrol bob --role user").err()).contains("tenant: absent");
-        assertThat(cluster("enrol bob --tenant vision").err()).contains("--role user");
+        assertThat(cluster("enrol bob --role agent --tenant vision").err()).contains("--role member");
+        succeed("enrol bob --tenant vision");
+        assertThat(Certificates.describe(certificate("clients/bob/client.pem"))).contains("CN=bob,OU=vision,O=member");
         assertThat(cluster("enrol ../bob --role admin").code()).isEqualTo(ExitCode.USAGE);
     }
 

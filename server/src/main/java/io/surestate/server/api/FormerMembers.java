@@ -22,6 +22,7 @@ public final class FormerMembers {
             Permission.HEALTH,
             Permission.IDENTITY,
             Permission.READ,
+            Permission.ENDPOINTS,
             Permission.OWN_REQUESTS,
             Permission.CANCEL);
     private static final Set<String> CALLS = Set.of("ReadOutput", "FetchFiles", "SignalJob", "DeleteResources");

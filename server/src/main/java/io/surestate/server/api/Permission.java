@@ -15,19 +15,20 @@ public enum Permission {
             "admin operator scheduler user member portal viewer server",
             "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
     HEALTH(
-            "admin operator scheduler user member portal viewer agent server metrics",
+            "admin operator scheduler user member portal viewer router agent server metrics",
             "Health/Check Health/Watch /healthz /readyz /"),
     METRICS("admin operator viewer metrics", "/metrics /metrics/nodes /metrics/agents"),
-    IDENTITY("admin operator scheduler user member portal viewer agent server metrics", "Access/WhoAmI"),
+    IDENTITY("admin operator scheduler user member portal viewer router agent server metrics", "Access/WhoAmI"),
     READ("admin operator scheduler user member portal viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Accounting/ListUsageSums Accounting/GetLosses Accounting/GetHistoryReach
             Nodes/GetNode Nodes/GetNodeTotals Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
-            Scheduling/GetTopology Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints
+            Scheduling/GetTopology Forecasts/GetForecast Regions/ListRegions
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
+    ENDPOINTS("admin operator scheduler user member portal viewer router", "Endpoints/ListEndpoints"),
     /** Each command of a stream needs its own permission too. */
     OWN_REQUESTS(
             "admin operator scheduler user member portal",

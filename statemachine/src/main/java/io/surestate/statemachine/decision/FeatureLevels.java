@@ -367,6 +367,9 @@ public final class FeatureLevels {
     /** A job that states no CPU keeps its learned cores when it gets its request back. */
     public static final int KEPT_CORES = 14;
 
+    /** A token can have the role {@code router}. */
+    public static final int ROUTERS = 14;
+
     /** A put can expect the values of objects that have no revision. */
     public static final int EXPECTED_VALUES = 14;
 

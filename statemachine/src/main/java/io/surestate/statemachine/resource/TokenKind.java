@@ -1,5 +1,6 @@
 package io.surestate.statemachine.resource;
 
+import io.surestate.api.v1.Role;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.AccessLimits;
@@ -24,22 +25,22 @@ public final class TokenKind extends ResourceKind<Token> {
     @Override
     public Token admit(Token token) {
         String id = token.getId();
+        Token.Builder admitted = Token.newBuilder().setRoleValue(token.getRoleValue());
         if (!token.getSha256().isEmpty() || id.isEmpty()) {
             if (!Tokens.isSha256(token.getSha256())) {
                 throw new InvalidResourceException(
                         "sha256: invalid (expected: the hash of the token, as 64 lowercase hex digits)");
             }
-            require(Roles.clientProblem(token.getName(), token.getRole(), token.getTenant())
-                    .map(Tokens::redact));
+            Role role = Roles.orDefault(token.getRole());
+            require(Roles.clientProblem(token.getName(), role, token.getTenant()).map(Tokens::redact));
+            admitted.setRole(role);
             id = Tokens.id(token.getSha256());
         }
         if (!token.getId().isEmpty() && !(token.getId().equals(id) && Tokens.isId(id))) {
             throw new InvalidResourceException("id: invalid (expected: none, or the first 16 digits of sha256)");
         }
-        return Token.newBuilder()
-                .setId(id)
+        return admitted.setId(id)
                 .setName(token.getName())
-                .setRoleValue(token.getRoleValue())
                 .setTenant(token.getTenant())
                 .setExpiresMillis(token.getExpiresMillis())
                 .setRevoked(token.getRevoked())
@@ -52,6 +53,7 @@ public final class TokenKind extends ResourceKind<Token> {
         return switch (token.getRole()) {
             case ROLE_MEMBER -> FeatureLevels.MEMBERS;
             case ROLE_PORTAL -> FeatureLevels.PORTALS;
+            case ROLE_ROUTER -> FeatureLevels.ROUTERS;
             default -> level();
         };
     }

@@ -104,7 +104,7 @@ class CommandStreamTest {
     @Test
     @Tag("safety")
     void eachCommandKeepsItsIdItsOutcomeAndItsPermissionCheck() throws Exception {
-        String token = cluster.token("erin --tenant vision");
+        String token = cluster.token("erin --role user --tenant vision");
         var stream = open(cluster.withToken(cluster.follower(), token));
         List<StreamedResult> results = exchange(
                 stream,

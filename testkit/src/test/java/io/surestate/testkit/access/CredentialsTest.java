@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import java.nio.file.Files;
+import java.io.IOException;
+import io.surestate.api.v1.CreateTokenRequest;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.surestate.api.Tokens;
@@ -72,8 +77,33 @@ class CredentialsTest {
     }
 
     @Test
+    void aTokenWithoutARoleIsAMemberThroughEveryInterface(@TempDir Path directory) throws IOException {
+        String byCommand = cluster.token("by-command --tenant vision");
+        String byCall = Tokens.generate();
+        AccessGrpc.newBlockingStub(cluster.withToken(cluster.leader(), cluster.bootstrapToken))
+                .createToken(CreateTokenRequest.newBuilder()
+                        .setHeader(RequestHeader.newBuilder().setRequestId("by-call"))
+                        .setName("by-call")
+                        .setTenant("vision")
+                        .setSha256(Tokens.sha256Hex(byCall))
+                        .build());
+        String byFile = Tokens.generate();
+        Path file = Files.writeString(
+                directory.resolve("token.yaml"),
+                "token: {name: by-file, tenant: vision, expires: '%s', sha256: '%s'}"
+                        .formatted(
+                                Instant.now().plus(1, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS),
+                                Tokens.sha256Hex(byFile)));
+        assertThat(admin("apply -f " + file).err()).isEmpty();
+
+        for (String token : List.of(byCommand, byCall, byFile)) {
+            assertThat(cluster.ssctl(token, "whoami").out()).containsPattern("by-[a-z]+ +member +vision");
+        }
+    }
+
+    @Test
     void revokingATokenEndsItsStreamsOnEveryServer() {
-        String token = cluster.token("carol --tenant vision");
+        String token = cluster.token("carol --role user --tenant vision");
         assertThat(cluster.ssctl(token, "whoami").out()).containsPattern("carol +user +vision +token");
         assertThat(admin("token list -o json").out()).contains("carol").doesNotContain(token, Tokens.sha256Hex(token));
         List<Channel> servers = IntStream.range(0, 3)
@@ -163,11 +193,11 @@ class CredentialsTest {
 
     @Test
     void watchesCountPerPrincipal() {
-        Channel greedy = cluster.withToken(0, cluster.token("greedy --tenant shared"));
+        Channel greedy = cluster.withToken(0, cluster.token("greedy --role user --tenant shared"));
         try (Context.CancellableContext open = Context.current().withCancellation()) {
             open.run(() -> IntStream.range(0, SecuredCluster.STREAMS).forEach(i -> watch(greedy)));
             assertThatThrownBy(() -> watch(greedy)).hasMessageContaining("streams of greedy");
-            watch(cluster.withToken(0, cluster.token("modest --tenant shared")));
+            watch(cluster.withToken(0, cluster.token("modest --role user --tenant shared")));
         }
         await().atMost(SecuredCluster.PATIENCE)
                 .until(() -> SecuredCluster.call(greedy, WatchGrpc.getWatchChangesMethod(), WATCH)
@@ -185,7 +215,7 @@ class CredentialsTest {
 
     @Test
     void auditShowsEachCallOnceWhicheverServerTookIt() {
-        String token = cluster.token("frank --tenant vision");
+        String token = cluster.token("frank --role user --tenant vision");
         for (int server = 0; server < 3; server++) {
             SecuredCluster.call(
                     cluster.withToken(server, token),

@@ -32,7 +32,7 @@ class JobClassesTest {
                 .toList();
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String admin = cluster.bootstrapToken;
-            String alice = cluster.token("alice --tenant vision");
+            String alice = cluster.token("alice --role user --tenant vision");
             assertThat(examples).hasSizeGreaterThan(3);
             for (String example : examples) {
                 run(cluster, admin, "apply -f " + Files.writeString(directory.resolve("example.yaml"), example));
@@ -81,8 +81,8 @@ class JobClassesTest {
                     "drivers: {accounts: {alice: %1$s, bob: %1$s}, isolateJobs: false}"
                             .formatted(System.getProperty("user.name")));
             agents.startAgent("n1", "0", "1Gi");
-            String alice = cluster.token("alice --tenant vision");
-            String bob = cluster.token("bob --tenant vision");
+            String alice = cluster.token("alice --role user --tenant vision");
+            String bob = cluster.token("bob --role user --tenant vision");
             run(
                     cluster,
                     cluster.bootstrapToken,

@@ -31,7 +31,8 @@ class RolesTest {
             "server",
             "login",
             "metrics",
-            "portal");
+            "portal",
+            "router");
 
     @Test
     void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path directory) throws IOException {

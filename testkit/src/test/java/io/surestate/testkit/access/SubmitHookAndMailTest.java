@@ -63,7 +63,7 @@ class SubmitHookAndMailTest {
     @Test
     void theHookAmendsAndRefusesButARetryKeepsItsOutcome() throws Exception {
         try (SecuredCluster cluster = start()) {
-            String alice = cluster.token("alice --tenant vision");
+            String alice = cluster.token("alice --role user --tenant vision");
             String submit = "job run --hold --name first --request-id one -- true";
             run(cluster, alice, submit);
             assertThat(run(cluster, alice, "slurm squeue -h -o %l")).isEqualTo("7:00");
@@ -86,7 +86,7 @@ class SubmitHookAndMailTest {
     @Test
     void theHookSeesUpdatesAndOnlyAnOperatorRaisesAPriority() throws Exception {
         try (SecuredCluster cluster = start()) {
-            String alice = cluster.token("alice --tenant vision");
+            String alice = cluster.token("alice --role user --tenant vision");
             String root = cluster.bootstrapToken;
             String one = run(cluster, alice, "slurm sbatch --parsable --hold --wrap true");
             String two = run(cluster, alice, "slurm sbatch --parsable --hold --wrap true");
@@ -119,7 +119,7 @@ class SubmitHookAndMailTest {
     @Test
     void anArraySendsOneMailWhichOutlivesItsLeader() throws Exception {
         try (SecuredCluster cluster = start()) {
-            String alice = cluster.token("alice --tenant vision");
+            String alice = cluster.token("alice --role user --tenant vision");
             Path down = Files.createFile(directory.resolve("down"));
             String number = run(cluster, alice, "slurm sbatch --parsable --hold -a 1-5 --mail-type END --wrap true");
             run(cluster, alice, "slurm scancel " + number + "_[1-5]");

@@ -43,8 +43,8 @@ class TenantsTest {
         agents.addAgentConfig(
                 "n1", "drivers: {accounts: {alice: " + System.getProperty("user.name") + "}, isolateJobs: false}");
         agents.startAgent("n1", "0", "1Gi");
-        alice = cluster.token("alice --tenant robotics");
-        bob = cluster.token("bob --tenant speech");
+        alice = cluster.token("alice --role user --tenant robotics");
+        bob = cluster.token("bob --role user --tenant speech");
         Api api = cluster.api(alice);
         await().atMost(SecuredCluster.PATIENCE).until(() -> api.readyNodes() == 1);
         uid = api.submit(Api.shellJob("classified", 1, "echo classified output; sleep 600"), "same-id")
@@ -139,7 +139,7 @@ class TenantsTest {
 
     @Test
     void aColleagueReadsItButCannotEnterIt() {
-        String colleague = cluster.token("carol --tenant robotics");
+        String colleague = cluster.token("carol --role user --tenant robotics");
         assertThat(cluster.ssctl(colleague, "job get classified").out()).containsPattern("Owner: +alice");
         assertThat(cluster.ssctl(colleague, "job exec classified -- id").err()).contains("belongs to alice");
     }

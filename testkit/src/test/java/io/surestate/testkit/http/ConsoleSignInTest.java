@@ -123,7 +123,7 @@ class ConsoleSignInTest {
     @Test
     void signsOutAtRevocationAndShowsTheServersWithoutAQuorum(@TempDir Path directory) {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
-            String token = cluster.token("alice --tenant vision");
+            String token = cluster.token("alice --role user --tenant vision");
             String address = new Http(cluster.layout, 0, "").url + "/ui";
             browser.open(address);
             browser.type("#token", token + Browser.ENTER);

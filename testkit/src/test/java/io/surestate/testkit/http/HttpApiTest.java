@@ -50,7 +50,7 @@ class HttpApiTest {
                 "n1", "drivers: {accounts: {alice: " + System.getProperty("user.name") + "}, isolateJobs: false}");
         agents.addAgentConfig("n1", "domains: [{level: rack, name: r7}]");
         agents.startAgent("n1", "0", "1Gi");
-        token = cluster.token("alice --tenant vision");
+        token = cluster.token("alice --role user --tenant vision");
         alice = as(token);
         admin = as(cluster.bootstrapToken);
         await().atMost(Http.PATIENCE).until(() -> admin.get("/v1/nodes/n1").status() == 200);
@@ -305,7 +305,7 @@ class HttpApiTest {
     void readersOfASilentTaskCountUntilTheyHangUp() throws IOException {
         String location = submit("{'name': 'silent', 'command': 'sleep 600'}");
         awaitValue(location, "/tasks/0/state", "RUNNING");
-        Http reader = as(cluster.token("reader --tenant vision"));
+        Http reader = as(cluster.token("reader --role user --tenant vision"));
         String output = "/v1/jobs/silent/tasks/main/0/output";
         List<Socket> sockets = new ArrayList<>();
         for (int i = 0; i < SecuredCluster.STREAMS; i++) {

@@ -289,6 +289,12 @@ class OidcVerifierTest {
     }
 
     @Test
+    void aBindingWithoutARoleMakesMembers() {
+        assertThat(new OidcIssuer.Binding("g", null, "research").role()).isEqualTo("member");
+        assertThatThrownBy(() -> new OidcIssuer.Binding("g", null, "")).hasMessageContaining("tenant: absent");
+    }
+
+    @Test
     void refusesUnsafeConfiguration() {
         for (String role : List.of("agent", "server", "root", "user")) {
             assertThatThrownBy(() -> new OidcIssuer.Binding("g", role, ""))

@@ -24,7 +24,7 @@ class OperatorCommandsTest {
     void limitsApplyToSubmissionsAndAnOperatorCancelsAnyJob(@TempDir Path directory) {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String operator = cluster.token("ops --role operator");
-            String user = cluster.token("ann --tenant ml");
+            String user = cluster.token("ann --role user --tenant ml");
             cluster.ssctl(operator, "tenant create ml --max-pending-jobs 1 --max-priority 0 --default-time 4h");
 
             assertThat(cluster.ssctl(user, "job run --allow-future --name a --priority 1 -- true")

@@ -68,7 +68,7 @@ class SecuredHostsTest {
         admin.succeed(
                 "cluster init --no-agents --host %s --host %s --host %s".formatted(spec("s1"), spec("s2"), spec("s3"))
                         + options);
-        for (String target : List.of(spec("n1"), spec("n2"), "alice --role user --tenant vision")) {
+        for (String target : List.of(spec("n1"), spec("n2"), "alice --tenant vision")) {
             admin.succeed("cluster enrol " + target + options);
         }
         for (String name : NAMES) {

@@ -76,7 +76,7 @@ class ModelServerTest {
             ssctl.succeed("--timeout 2m apply -f "
                     + Files.writeString(directory.resolve("chat.yaml"), SERVICE.replace("HERE", directory.toString())));
             ssctl.succeed("--timeout 2m service rollout chat");
-            String token = ssctl.succeed("--timeout 2m token create traefik --role viewer")
+            String token = ssctl.succeed("--timeout 2m token create traefik --role router")
                     .strip();
             try (Traefik traefik = new Traefik(bin.resolve("traefik"), layout, token)) {
                 await().atMost(SOON)

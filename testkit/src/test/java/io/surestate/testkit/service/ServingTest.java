@@ -65,7 +65,7 @@ class ServingTest {
             chat.apply("tiny-1.gguf");
             chat.awaitSettled("tiny-1.gguf", 2);
             String token = chat.ssctl
-                    .succeed("--timeout 2m token create traefik --role viewer")
+                    .succeed("--timeout 2m token create traefik --role router")
                     .strip();
             try (Traefik traefik = new Traefik(bin.resolve("traefik"), layout, token)) {
                 awaitRoute(traefik);

@@ -33,7 +33,7 @@ enum Category {
             case RESOURCES ->
                 Optional.of(role == Role.ROLE_USER || role == Role.ROLE_MEMBER ? WORKLOAD : ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
-            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, SCHEDULERS, DISCOVERY, PEER, REGION, NONE ->
+            case STATUS, HEALTH, METRICS, IDENTITY, READ, ENDPOINTS, OWN_REQUESTS, SCHEDULERS, DISCOVERY, PEER, REGION, NONE ->
                 Optional.empty();
         };
     }

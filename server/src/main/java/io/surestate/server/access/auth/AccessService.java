@@ -1,5 +1,6 @@
 package io.surestate.server.access.auth;
 
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
@@ -63,12 +64,14 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> caller) {
         Replies.mutation(request, caller, () -> {
             Authorizer.requireAuthentication("tokens");
+            Token token = validated(request);
             return mutations.submit(new Mutations.Mutation<>(
                     AccessGrpc.getCreateTokenMethod(),
                     request,
                     Authorizer.tenant(request.getHeader().getTenant()),
                     Envelope.newBuilder()
-                            .setCreateToken(CreateToken.newBuilder().setToken(validated(request))),
+                            .setCreateToken(CreateToken.newBuilder().setToken(token)),
+                    view -> Problems.belowLevel(view, ResourceKinds.TOKEN.levelOf(token)),
                     done -> CreateTokenResponse.newBuilder()
                             .setToken(done.outcome().getToken())
                             .setRevision(done.revision())
@@ -77,7 +80,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     }
 
     private Token validated(CreateTokenRequest request) {
-        Problems.require(Roles.clientProblem(request.getName(), request.getRole(), request.getTenant())
+        Role role = Roles.orDefault(request.getRole());
+        Problems.require(Roles.clientProblem(request.getName(), role, request.getTenant())
                 .map(Tokens::redact));
         long ttl = request.getTtlMillis() == 0 ? AccessLimits.TOKEN_TTL_MILLIS_DEFAULT : request.getTtlMillis();
         Problems.duration("ttl", ttl, AccessLimits.TOKEN_TTL_MILLIS_MIN, AccessLimits.TOKEN_TTL_MILLIS_MAX);
@@ -89,7 +93,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                 .setId(Tokens.id(request.getSha256()))
                 .setSha256(request.getSha256())
                 .setName(request.getName())
-                .setRole(request.getRole())
+                .setRole(role)
                 .setTenant(request.getTenant())
                 .setExpiresMillis(System.currentTimeMillis() + ttl)
                 .build();

@@ -37,13 +37,13 @@ public record OidcIssuer(
      * Grants a role to a group.
      *
      * @param group Group name, exactly as in the groups claim. Required.
-     * @param role One of {@code admin}, {@code operator}, {@code scheduler}, {@code user}, {@code member}, {@code portal}, {@code viewer} and {@code metrics}. Required.
+     * @param role One of {@code admin}, {@code operator}, {@code scheduler}, {@code user}, {@code member}, {@code portal}, {@code viewer}, {@code router} and {@code metrics}. Default: {@code member}.
      * @param tenant Tenant to which the role is confined; {@code user}, {@code member} and {@code portal} need one, {@code admin} and {@code operator} take none. Default: all tenants.
      */
     public record Binding(String group, String role, String tenant) {
         public Binding {
             group = required("bindings.group", group);
-            role = required("bindings.role", role);
+            role = orDefault(role, Roles.name(Roles.DEFAULT));
             tenant = orDefault(tenant, "");
             Optional<Role> known = Roles.named(role);
             if (known.isEmpty()) {
