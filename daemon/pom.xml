@@ -15,12 +15,23 @@
   <dependencies>
     <dependency>
       <groupId>io.surestate</groupId>
+      <artifactId>surestate-proto</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.surestate</groupId>
       <artifactId>surestate-tls</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <!-- Only the programs that log bring it along. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -51,7 +62,6 @@
                     <exclude>io.surestate:surestate-scheduler</exclude>
                     <exclude>io.surestate:surestate-client</exclude>
                     <exclude>io.surestate:surestate-manifest</exclude>
-                    <exclude>io.surestate:surestate-proto</exclude>
                     <exclude>io.surestate:surestate-server</exclude>
                     <exclude>io.surestate:surestate-node-agent</exclude>
                     <exclude>io.surestate:surestate-sim</exclude>

@@ -28,6 +28,7 @@ clusterId: lab
 serverId: server
 servers: [{id: server, peer: "127.0.0.1:7301", client: "$host_address:7300"}]
 dataDir: $state/server
+allowUnauthenticated: true
 lease: 5m
 heartbeat: 10s
 YAML

@@ -56,7 +56,7 @@ start_agent() {
 # variable CGROUPS is set, and jobs then run as nobody. The array gpu_models may name the model of each node, from index 1.
 start_cluster() {
   local node gpu isolation="controlGroups: 'OFF'"
-  printf '%s\n' 'clusterId: bench' 'serverId: s1' "dataDir: $work/s1" \
+  printf '%s\n' 'clusterId: bench' 'serverId: s1' "dataDir: $work/s1" 'allowUnauthenticated: true' \
     'servers: [{id: s1, peer: "127.0.0.1:7301", client: "127.0.0.1:7300"}]' >"$work/s1.yaml"
   SURESTATED_HEAP=512m surestated --config "$work/s1.yaml" --bootstrap >"$work/s1.log" 2>&1 &
   for node in $(seq "$1"); do

@@ -1,5 +1,5 @@
 # Replace this file with one from "ssctl cluster init" or "ssctl cluster enrol": see docs/start/configure.md.
-# As it is, it runs one server without TLS or authentication, open to every local user.
+# As it is, it runs one server without TLS or authentication, which serves only root and the account surestate.
 clusterId: supernode-1
 serverId: s1
 servers:

@@ -25,9 +25,10 @@ final class CommandHost implements AutoCloseable {
 
     private final List<Shell.Running> daemons = new ArrayList<>();
 
-    /** Starts a local cluster too. */
+    /** Starts a local cluster too, whose server is configured to serve all accounts. */
     static CommandHost withCluster(Path temporary) throws IOException {
         CommandHost host = new CommandHost(temporary);
+        host.succeed("sed -i '1a echo allowUnauthenticated: true >>\"$2\"' home/bin/surestated");
         host.startDaemon("ssctl dev --port " + host.port + " --data-dir dev", "is ready");
         return host;
     }

@@ -13,6 +13,9 @@ public final class Names {
     /** The node condition for a full disk; such a node is unschedulable. */
     public static final String DISK_CONDITION = "disk";
 
+    /** The node condition for an agent that cannot enforce the limits of tasks; such a node is unschedulable. */
+    public static final String CGROUPS_CONDITION = "cgroups";
+
     /** The name of a vendor's tool follows this in the condition of a node whose GPUs work with fewer links than they should have. */
     public static final String INACTIVE_LINKS_PREFIX = "inactive-links/";
 
@@ -101,21 +104,46 @@ public final class Names {
         StringBuilder out = new StringBuilder("\"");
         value.codePoints()
                 .limit(SHOWN_CHARS_MAX)
-                .forEach(c -> out.append(c == '"' || c == '\\' ? escaped(c) : printable(c)));
+                .forEach(c -> out.append(c == '"' || c == '\\' ? escaped(c) : visible(c)));
         if (value.codePointCount(0, value.length()) > SHOWN_CHARS_MAX) {
             out.append("...");
         }
         return out.append('"').toString();
     }
 
-    /** Returns the text with escapes for line breaks and all else that a terminal or a log would not show as it is. */
+    /** Returns the text with an escape for each character that {@link #isControl is a control}, such as a line break. */
     public static String printable(String text) {
-        StringBuilder out = new StringBuilder();
-        text.codePoints().forEach(c -> out.append(printable(c)));
+        return printable(text, "");
+    }
+
+    /** The same, except for the controls that lay out the text, which stay. */
+    public static String printable(String text, String kept) {
+        StringBuilder out = new StringBuilder(text.length());
+        for (int at = 0; at < text.length(); ) {
+            int next = text.codePointAt(at);
+            if (isControl(next) && kept.indexOf(next) < 0) {
+                out.append(escaped(next));
+            } else {
+                out.appendCodePoint(next);
+            }
+            at += Character.charCount(next);
+        }
         return out.toString();
     }
 
-    private static String printable(int codePoint) {
+    /** Returns whether a terminal or a reader of logs may obey this character, or hide it, instead of showing it. */
+    public static boolean isControl(int codePoint) {
+        return switch (Character.getType(codePoint)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.SURROGATE,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR -> true;
+            default -> false;
+        };
+    }
+
+    private static String visible(int codePoint) {
         String character = Character.toString(codePoint);
         return VISIBLE.matcher(character).matches() ? character : escaped(codePoint);
     }

@@ -13,6 +13,7 @@ import io.surestate.server.access.auth.AccessControl;
 import io.surestate.server.access.auth.AccessService;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.access.auth.JobTokenKeys;
+import io.surestate.server.access.auth.OwnAccountOnly;
 import io.surestate.server.access.login.LoginVerifier;
 import io.surestate.server.access.oidc.OidcVerifier;
 import io.surestate.server.api.Callers;
@@ -22,6 +23,7 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.http.HttpAccess;
+import io.surestate.server.transport.rest.OwnAccountHandler;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.tls.TlsStore;
 import java.time.Clock;
@@ -31,6 +33,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.eclipse.jetty.server.Handler;
 
 /** Wires authentication, authorization and audit, and owns their threads. Without {@code auth} every caller is anonymous. */
 final class AccessAssembly implements Subsystem {
@@ -49,6 +53,7 @@ final class AccessAssembly implements Subsystem {
     private final OidcVerifier oidc;
     private final LoginVerifier logins;
     private final Optional<AccessControl> control;
+    private final Optional<OwnAccountOnly> ownAccount;
 
     AccessAssembly(ServerConfig config, Optional<TlsStore> tls, ServerContext server) {
         this.server = server;
@@ -72,6 +77,7 @@ final class AccessAssembly implements Subsystem {
                 jobTokenKeys,
                 auditLog,
                 server.threads().requests()));
+        ownAccount = config.servesOwnAccountOnly() ? Optional.of(new OwnAccountOnly()) : Optional.empty();
         control.ifPresent(access -> server.meters().collect(access::sampleExpiries));
     }
 
@@ -86,7 +92,14 @@ final class AccessAssembly implements Subsystem {
     }
 
     ServerInterceptor interceptor() {
-        return control.isPresent() ? control.get() : Callers.anonymous();
+        return control.<ServerInterceptor>map(access -> access)
+                .or(() -> ownAccount)
+                .orElseGet(Callers::anonymous);
+    }
+
+    /** Returns the handlers that get each HTTP request before all others. */
+    Stream<Handler> httpGuards() {
+        return ownAccount.stream().map(OwnAccountHandler::new);
     }
 
     HttpAccess http() {

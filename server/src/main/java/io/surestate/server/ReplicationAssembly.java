@@ -4,6 +4,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.Server;
 import io.surestate.api.v1.StateDigest;
+import io.surestate.server.access.auth.OwnAccountOnly;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.LevelGuard;
 import io.surestate.server.api.Reads;
@@ -26,6 +27,7 @@ import io.surestate.server.replication.divergence.GrpcReplicas;
 import io.surestate.server.replication.election.LeaderMonitor;
 import io.surestate.server.replication.peer.GrpcPeers;
 import io.surestate.server.replication.peer.ServerChannels;
+import io.surestate.server.replication.raft.ConnectionCheck;
 import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.server.subsystem.backup.BackupWriter;
 import io.surestate.server.subsystem.backup.PeerSnapshots;
@@ -102,7 +104,8 @@ final class ReplicationAssembly implements AutoCloseable {
                         consumer,
                         new GrpcPeers(channels),
                         new PeerSnapshots(channels, config.clusterId(), config.serverId()),
-                        tls.map(ServerTls::peers)));
+                        tls.map(ServerTls::peers),
+                        config.servesOwnAccountOnly() ? new OwnAccountOnly()::problem : ConnectionCheck.NONE));
         Views views = core.applyLoop().views();
         leaderCalls = new LeaderCalls(core.log(), config.serverId(), channels);
         reads = new Reads(views, core.readIndex());

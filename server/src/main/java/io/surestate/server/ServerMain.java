@@ -106,6 +106,9 @@ public final class ServerMain implements Callable<Integer> {
                 System.out.print(ConfigFile.write(config));
                 return 0;
             }
+            config.listenProblem().ifPresent(problem -> {
+                throw new ConfigException(configFile + ": " + problem);
+            });
             if (init) {
                 DataDir.open(config, join ? FirstStart.JOIN : FirstStart.BOOTSTRAP)
                         .close();
@@ -141,7 +144,8 @@ public final class ServerMain implements Callable<Integer> {
     }
 
     private int run(ServerConfig config) throws InterruptedException {
-        LOG.info("Starting surestated {} with configuration:\n{}", Version.current(), ConfigFile.write(config));
+        LOG.info("Starting surestated {} with configuration:", Version.current());
+        ConfigFile.write(config).lines().forEach(line -> LOG.info("  {}", line));
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "surestate-signal"));

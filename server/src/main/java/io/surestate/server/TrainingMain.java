@@ -129,6 +129,7 @@ public final class TrainingMain {
                 BackupConfig.NONE,
                 tls,
                 null,
+                false,
                 null,
                 null,
                 null,

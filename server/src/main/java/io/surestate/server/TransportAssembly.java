@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.eclipse.jetty.server.Handler;
 
 /** Serves the subsystems' services and routes on the client port and the HTTP port, behind access control. */
 final class TransportAssembly implements AutoCloseable {
@@ -91,6 +92,9 @@ final class TransportAssembly implements AutoCloseable {
                 new MessageMemoryLimit(messageBytes));
         List<OidcIssuer> issuers =
                 Optional.ofNullable(config.auth()).map(AuthConfig::oidc).orElse(List.of());
+        Stream<Handler> applications = Stream.of(
+                new WebConsole(issuers, HttpsProxy.of(System.getenv())),
+                new RestApi(services, routes(subsystems), requests, messageBytes, config.auth() != null));
         http = new HttpEndpoint(
                 address(config.http()),
                 new HttpEndpoint.Monitoring(
@@ -101,8 +105,7 @@ final class TransportAssembly implements AutoCloseable {
                 replication::ready,
                 tls.map(ServerTls::clients),
                 access.http(),
-                new WebConsole(issuers, HttpsProxy.of(System.getenv())),
-                new RestApi(services, routes(subsystems), requests, messageBytes, config.auth() != null));
+                Stream.concat(access.httpGuards(), applications).toArray(Handler[]::new));
     }
 
     private static boolean hasDevices(ServerContext server, String node) {

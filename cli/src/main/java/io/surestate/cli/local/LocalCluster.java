@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -142,14 +143,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private synchronized void startAgent(LocalNode node) {
+        Path checkpoints = plan.directory().resolve("checkpoints");
+        createDirectory(checkpoints);
         Path config = write(
                 node.directory().resolve("surestate-agent.yaml"),
-                LocalConfigs.agent(
-                                plan.clusterId(),
-                                node,
-                                plan.servers(),
-                                plan.directory().resolve("checkpoints"),
-                                plan.machine())
+                LocalConfigs.agent(plan.clusterId(), node, plan.servers(), checkpoints, plan.machine())
                         + plan.security()
                                 .map(directory -> LocalConfigs.agentSecurity(directory, node.name()))
                                 .orElse(""));
@@ -236,16 +234,18 @@ public final class LocalCluster implements AutoCloseable {
 
     private static Path write(Path file, String text) {
         try {
-            Files.createDirectories(Optional.ofNullable(file.getParent()).orElseThrow());
+            createDirectory(Optional.ofNullable(file.getParent()).orElseThrow());
             return Files.writeString(file, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** Other accounts must neither read the jobs' data nor reach the sockets and the switches of simulated nodes. */
     private static void createDirectory(Path directory) {
         try {
-            Files.createDirectories(directory);
+            Files.setPosixFilePermissions(
+                    Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

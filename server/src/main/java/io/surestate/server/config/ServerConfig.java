@@ -19,6 +19,7 @@ import io.surestate.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  * @param backup Scheduled backups.
  * @param tls Certificates that encrypt all three ports. Relative paths start at this file's directory; changed files are
  *     reloaded. Default: no encryption.
- * @param auth Authentication and roles; needs {@code tls}. Default: every caller may do everything.
+ * @param auth Authentication and roles; needs {@code tls}. Default: the server listens only on loopback, and serves
+ *     only its own account and root.
+ * @param allowUnauthenticated Without {@code auth}, listen on any address, and let everybody who reaches the server run
+ *     commands on every node. Default: {@code false}.
  * @param secretKeyFile File with the keys that encrypt secrets, scripts and variables, the same on all servers and
  *     outside {@code dataDir}. A relative path starts at this file's directory; a changed file is reloaded. Default:
  *     none, so there are no secrets and jobs are stored unencrypted; {@code ssctl cluster init} sets it.
@@ -86,6 +90,7 @@ public record ServerConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
         AuthConfig auth,
 
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowUnauthenticated,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProviderConfig> poolProviders,
@@ -146,6 +151,7 @@ public record ServerConfig(
             @Nullable BackupConfig backup,
             @Nullable TlsFiles tls,
             @Nullable AuthConfig auth,
+            boolean allowUnauthenticated,
             @Nullable Path secretKeyFile,
             @Nullable List<CoolingUnitConfig> coolingUnits,
             @Nullable List<ProviderConfig> poolProviders,
@@ -169,6 +175,7 @@ public record ServerConfig(
         this.backup = backup == null ? BackupConfig.NONE : backup;
         this.tls = tls;
         this.auth = auth;
+        this.allowUnauthenticated = allowUnauthenticated;
         this.secretKeyFile = secretKeyFile;
         this.coolingUnits = coolingUnits == null ? List.of() : List.copyOf(coolingUnits);
         this.poolProviders = poolProviders == null ? List.of() : List.copyOf(poolProviders);
@@ -276,13 +283,33 @@ public record ServerConfig(
                 secretKeyFile == null ? null : configFile.toAbsolutePath().resolveSibling(secretKeyFile));
     }
 
+    public boolean servesOwnAccountOnly() {
+        return auth == null && !allowUnauthenticated;
+    }
+
+    /** Why the server must not listen on its addresses. Not checked on reading: a restore or a repair opens no port. */
+    public Optional<String> listenProblem() {
+        return Stream.of(
+                        Map.entry("servers.client", String.valueOf(self().client())),
+                        Map.entry("servers.peer", String.valueOf(self().peer())),
+                        Map.entry("http", http))
+                .filter(key -> servesOwnAccountOnly() && isBeyondLoopback(key.getValue()))
+                .findFirst()
+                .map(
+                        key -> Names.message(
+                                key.getKey(),
+                                key.getValue(),
+                                "127.0.0.1, or the sections tls and auth, as ssctl cluster init writes them;"
+                                        + " allowUnauthenticated: true lets everybody who reaches the server run commands on every node"));
+    }
+
     /** Whether other machines can reach the client or Raft port while callers are not authenticated. */
     public boolean exposed() {
-        return auth == null
-                && Stream.of(self().client(), self().peer())
-                        .anyMatch(address -> !HostPort.parse(String.valueOf(address))
-                                .orElseThrow()
-                                .isLoopback());
+        return auth == null && (isBeyondLoopback(self().client()) || isBeyondLoopback(self().peer()));
+    }
+
+    private static boolean isBeyondLoopback(@Nullable String address) {
+        return !HostPort.parse(String.valueOf(address)).orElseThrow().isLoopback();
     }
 
     private ServerConfig with(String segment, @Nullable TlsFiles files, @Nullable Path keyFile) {
@@ -304,6 +331,7 @@ public record ServerConfig(
                 backup,
                 files,
                 auth,
+                allowUnauthenticated,
                 keyFile,
                 coolingUnits,
                 poolProviders,

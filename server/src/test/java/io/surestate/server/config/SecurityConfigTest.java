@@ -29,6 +29,19 @@ class SecurityConfigTest {
     }
 
     @Test
+    void listensBeyondLoopbackOnlyWithAuthenticationOrTheKey() {
+        assertThat(parse("127.0.0.1", "").listenProblem()).isEmpty();
+        assertThat(parse("a", "").listenProblem()).get().asString().startsWith("servers.peer: \"a:1\"");
+        assertThat(parse("a", TLS).listenProblem()).isPresent();
+        assertThat(parse("127.0.0.1", "http: 0.0.0.0:3").listenProblem())
+                .get()
+                .asString()
+                .startsWith("http: ");
+        assertThat(parse("a", TLS + "auth: {}").listenProblem()).isEmpty();
+        assertThat(parse("a", "allowUnauthenticated: true").listenProblem()).isEmpty();
+    }
+
+    @Test
     void refusesSectionsThatWouldLeaveItOpenByMistake() {
         assertThatThrownBy(() -> parse("a", "auth: {}")).hasMessageContaining("auth: given without tls");
         assertThatThrownBy(() -> parse("a", TLS + "auth:\n")).hasMessageContaining("auth: no keys");
@@ -49,7 +62,8 @@ class SecurityConfigTest {
         ServerConfig packaged =
                 ConfigFile.read(Path.of("../dist/src/main/deb/server/surestated.yaml"), ServerConfig.class);
         assertThat(packaged.tls()).isNull();
-        assertThat(packaged.exposed()).isFalse();
+        assertThat(packaged.listenProblem()).isEmpty();
+        assertThat(packaged.servesOwnAccountOnly()).isTrue();
     }
 
     @Test

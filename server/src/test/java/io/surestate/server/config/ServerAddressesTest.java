@@ -37,6 +37,7 @@ class ServerAddressesTest {
                 null,
                 null,
                 null,
+                false,
                 null,
                 null,
                 null,

@@ -171,6 +171,7 @@ public record ClusterLayout(
     }
 
     private ServerConfig config(int server, List<ServerAddress> known) {
+        AuthConfig auth = security.map(Security::auth).orElse(null);
         return new ServerConfig(
                 CLUSTER_ID,
                 servers.get(server).id(),
@@ -188,7 +189,9 @@ public record ClusterLayout(
                 logSegment,
                 BackupConfig.NONE,
                 security.isPresent() ? tls(server) : null,
-                security.map(Security::auth).orElse(null),
+                auth,
+                // Tasks call the servers under other accounts, and from other hosts.
+                auth == null,
                 Files.exists(secretKeyFile()) ? secretKeyFile() : null,
                 null,
                 null,

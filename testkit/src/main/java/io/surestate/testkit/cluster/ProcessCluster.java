@@ -133,8 +133,12 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public void startServer(ServerConfig config, String... options) {
-        List<String> arguments =
-                new ArrayList<>(List.of("--config", write(config.serverId(), ConfigFile.write(config))));
+        String yaml = ConfigFile.write(config);
+        if (classPaths.containsKey(config.serverId())) {
+            // The last release serves everybody without this key, and refuses a file that has it.
+            yaml = yaml.replace("allowUnauthenticated: true\n", "");
+        }
+        List<String> arguments = new ArrayList<>(List.of("--config", write(config.serverId(), yaml)));
         arguments.addAll(List.of(options));
         start(config.serverId(), "io.surestate.server.ServerMain", arguments);
     }
@@ -311,9 +315,15 @@ public final class ProcessCluster implements AutoCloseable {
             return config;
         }
         String drivers = "drivers: {accounts: {admin: " + System.getProperty("user.name") + "}, isolateJobs: false}\n";
-        return config
+        String whole = config
                 + (config.contains("\ntls:") ? "" : layout.agentTls(name))
                 + (config.contains("\ndrivers:") ? "" : drivers);
+        // Only root can make cgroups, and a host of its own hides them.
+        boolean hasCgroups = System.getProperty("user.name").equals("root")
+                && (!hosts.containsKey(name) || wrappers.containsKey(name));
+        return hasCgroups || whole.contains("controlGroups:")
+                ? whole
+                : whole.replace("\ndrivers: {", "\ndrivers: {controlGroups: 'OFF', ");
     }
 
     /** SIGKILL of the agent alone: its tasks and its watchdog live on. */

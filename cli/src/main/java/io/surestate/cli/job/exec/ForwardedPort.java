@@ -16,6 +16,7 @@ import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.exec.RemoteCommand;
+import io.surestate.daemon.LoopbackPeers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -40,6 +41,8 @@ final class ForwardedPort {
     private final Consumer<RuntimeException> onFailure;
     /** Further connections wait in the listener's backlog. */
     private final Semaphore places = new Semaphore(AgentLimits.FORWARDS_PER_NODE_MAX / 2);
+
+    private final LoopbackPeers peers = LoopbackPeers.ofThisProcess();
 
     private Optional<ServerSocket> listener = Optional.empty();
 
@@ -70,21 +73,40 @@ final class ForwardedPort {
             while (true) {
                 places.acquireUninterruptibly();
                 Socket client = socket.accept();
-                context.threads().newThread(() -> serve(client)).start();
+                context.threads()
+                        .newThread(() -> admit(client, socket.getInetAddress().isLoopbackAddress()))
+                        .start();
             }
         } catch (IOException failed) {
             onFailure.accept(CliException.refused("cannot accept connections: " + failed.getMessage()));
         }
     }
 
-    private void serve(Socket client) {
-        try (client;
-                ExecCall call = session.exec(target)) {
+    /** A port on loopback is for its owner, and not for the other people of a shared host. */
+    private void admit(Socket client, boolean isPrivate) {
+        try (client) {
+            Optional<String> stranger = isPrivate
+                    ? peers.stranger(client.getLocalSocketAddress(), client.getRemoteSocketAddress())
+                    : Optional.empty();
+            if (stranger.isPresent()) {
+                context.err()
+                        .println("ssctl: refused a connection of " + stranger.get() + " (expected: " + peers.served()
+                                + ")");
+            } else {
+                serve(client);
+            }
+        } catch (IOException closedByClient) {
+            // Browsers drop connections all the time.
+        } finally {
+            places.release();
+        }
+    }
+
+    private void serve(Socket client) throws IOException {
+        try (ExecCall call = session.exec(target)) {
             client.setTcpNoDelay(true);
             context.threads().newThread(() -> send(client, call)).start();
             receive(call, client.getOutputStream());
-        } catch (IOException closedByClient) {
-            // Browsers drop connections all the time.
         } catch (SurestateException refused) {
             // A node that forwards too many connections has the same code as a task that has ended.
             if (PERMANENT.contains(refused.code())
@@ -94,8 +116,6 @@ final class ForwardedPort {
                     && status.getStatus().getCode() == Status.Code.CANCELLED)) {
                 context.err().println("ssctl: " + refused.detail().getMessage());
             }
-        } finally {
-            places.release();
         }
     }
 
@@ -134,8 +154,7 @@ final class ForwardedPort {
         }
         if (answer.getEnd().getExitCode() != 0) {
             context.err()
-                    .println(
-                            ("ssctl: " + errors.toStringUtf8() + answer.getEnd().getReason()).strip());
+                    .print(("ssctl: " + errors.toStringUtf8() + answer.getEnd().getReason()).strip() + "\n");
         }
     }
 

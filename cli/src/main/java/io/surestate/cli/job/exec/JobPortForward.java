@@ -46,7 +46,8 @@ public final class JobPortForward extends ClusterCommand {
     @Option(
             names = "--address",
             paramLabel = "ADDRESS",
-            description = "Local address to listen on. Whoever can connect to it reaches the task. Default: 127.0.0.1.")
+            description =
+                    "Local address to listen on. On loopback only your account and root reach the task, and elsewhere everybody. Default: 127.0.0.1.")
     private String address = "127.0.0.1";
 
     private record Ports(int local, int remote) {

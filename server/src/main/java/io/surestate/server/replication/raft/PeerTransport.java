@@ -17,7 +17,12 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilter;
@@ -27,11 +32,13 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 /** Ratis' gRPC transport with our snapshot transfer and {@link ForcedVoteDeadline}. Public because Ratis instantiates it by class name. */
 public final class PeerTransport implements RpcType {
     private static final String TLS = "surestate.tls";
+    private static final String CHECK = "surestate.check";
     private static final String INTERCEPTORS = "surestate.interceptors";
 
     /** Passes a context for mutual TLS. Ratis' own TLS settings could not end connections whose authority was removed. */
-    static Parameters parameters(Optional<SSLContext> tls, ServerInterceptor... interceptors) {
+    static Parameters parameters(Optional<SSLContext> tls, ConnectionCheck check, ServerInterceptor... interceptors) {
         Parameters parameters = new Parameters();
+        parameters.put(CHECK, check, ConnectionCheck.class);
         parameters.put(INTERCEPTORS, interceptors, ServerInterceptor[].class);
         tls.ifPresent(context -> parameters.put(TLS, context, SSLContext.class));
         return parameters;
@@ -50,6 +57,9 @@ public final class PeerTransport implements RpcType {
                 .map(given -> given.get(INTERCEPTORS, ServerInterceptor[].class))
                 .map(List::of)
                 .orElse(List.of());
+        ConnectionCheck check = Optional.ofNullable(parameters)
+                .map(given -> given.get(CHECK, ConnectionCheck.class))
+                .orElse(ConnectionCheck.NONE);
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
@@ -57,7 +67,9 @@ public final class PeerTransport implements RpcType {
                         .setServer(server)
                         .setCustomizer((port, services) -> {
                             interceptors.forEach(port::intercept);
+                            // The last interceptor runs first.
                             return port.intercept(new TransferCleanup(server))
+                                    .intercept(refusing(check))
                                     .permitKeepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS);
                         });
                 tls.map(context -> http2(context, false))
@@ -75,6 +87,23 @@ public final class PeerTransport implements RpcType {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 return new SnapshotSendingAppender(server, leader, follower, outgoing);
+            }
+        };
+    }
+
+    private static ServerInterceptor refusing(ConnectionCheck check) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                Optional<String> problem = check.problem(
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                if (problem.isEmpty()) {
+                    return next.startCall(call, headers);
+                }
+                call.close(Status.PERMISSION_DENIED.withDescription(problem.get()), new Metadata());
+                return new ServerCall.Listener<>() {};
             }
         };
     }

@@ -87,7 +87,7 @@ public final class RatisLog implements ReplicatedLog {
 
     /** Opens the server's state through the consumer; takes part only after {@link #start()}. */
     public RatisLog(RaftSettings settings, LogConsumer consumer, Peers peerCalls, SnapshotSource snapshotSource) {
-        this(settings, consumer, peerCalls, snapshotSource, Optional.empty());
+        this(settings, consumer, peerCalls, snapshotSource, Optional.empty(), ConnectionCheck.NONE);
     }
 
     /** As above, with mutual TLS if there is a context. */
@@ -96,7 +96,8 @@ public final class RatisLog implements ReplicatedLog {
             LogConsumer consumer,
             Peers peerCalls,
             SnapshotSource snapshotSource,
-            Optional<SSLContext> tls) {
+            Optional<SSLContext> tls,
+            ConnectionCheck check) {
         this.snapshots = new SnapshotStore(settings.directory());
         this.settings = settings;
         this.peerCalls = peerCalls;
@@ -121,7 +122,7 @@ public final class RatisLog implements ReplicatedLog {
                     .setGroup(RaftGroup.valueOf(groupId, peers))
                     .setStateMachine(stateMachine)
                     .setProperties(settings.toProperties())
-                    .setParameters(PeerTransport.parameters(tls, voters, votes))
+                    .setParameters(PeerTransport.parameters(tls, check, voters, votes))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
         } catch (IOException cannotOpen) {
