@@ -32,18 +32,25 @@ class CommandServiceIT {
     private CommandHost host;
     private Shell.Running service;
 
+    /** This server of the site never answers. */
+    private ServerSocket silent;
+
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can use other accounts");
         host = CommandHost.withCluster(temporary);
         host.succeed("install -d -o %d service; for id in %d %d; do install -d -m 700 -o $id $id; done"
                 .formatted(SERVICE, ALICE, BOB));
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         startService();
     }
 
     private void startService() {
-        service =
-                host.startDaemon(setpriv(SERVICE) + " surestate-commands --socket $SSCTL_COMMANDS_SOCKET", "listening");
+        service = host.startDaemon(
+                setpriv(SERVICE)
+                        + " surestate-commands --socket $SSCTL_COMMANDS_SOCKET --servers $SSCTL_SERVER,127.0.0.1:"
+                        + silent.getLocalPort(),
+                "listening");
     }
 
     private void stopService() {
@@ -52,9 +59,10 @@ class CommandServiceIT {
     }
 
     @AfterAll
-    void stopAll() {
+    void stopAll() throws IOException {
         if (host != null) {
             host.close();
+            silent.close();
         }
     }
 
@@ -117,25 +125,35 @@ class CommandServiceIT {
     }
 
     @Test
-    @SuppressWarnings("try") // The connection only has to stay open.
-    void aUserWhoseCallsAllHangHoldsUpNobodyElse() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            List<Shell.Running> hanging = Stream.generate(() -> host.shell.start(
-                            as(ALICE, "exec ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " ps")))
-                    .limit(10)
-                    .toList();
-            try {
-                await().atMost(SOON)
-                        .until(() -> hanging.stream()
-                                        .filter(call -> call.text().contains("waiting"))
-                                        .count()
-                                == 8);
+    void aUserWhoseCallsAllHangHoldsUpNobodyElse() {
+        List<Shell.Running> hanging = Stream.generate(() -> host.shell.start(
+                        as(ALICE, "exec ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " ps")))
+                .limit(10)
+                .toList();
+        try {
+            await().atMost(SOON)
+                    .until(() -> hanging.stream()
+                                    .filter(call -> call.text().contains("waiting"))
+                                    .count()
+                            == 8);
 
-                assertThat(byService(as(BOB, "sinfo"))).contains("PARTITION");
-            } finally {
-                hanging.forEach(call -> call.process().destroyForcibly());
-            }
+            assertThat(byService(as(BOB, "sinfo"))).contains("PARTITION");
+        } finally {
+            hanging.forEach(call -> call.process().destroyForcibly());
         }
+    }
+
+    @Test
+    void aCommandForOtherServersRunsInAProcessOfItsUser() {
+        host.stopResidents();
+        long before = host.residentStarts();
+
+        assertThat(host.served(as(BOB, "SSCTL_SERVER=localhost:" + host.port + " sinfo"))
+                        .output())
+                .contains("PARTITION");
+
+        assertThat(host.residentStarts()).isEqualTo(before + 1);
+        host.stopResidents();
     }
 
     @Test

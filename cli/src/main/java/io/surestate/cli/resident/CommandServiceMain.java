@@ -1,37 +1,63 @@
 package io.surestate.cli.resident;
 
+import com.google.common.base.Suppliers;
+import io.surestate.client.Endpoint;
 import io.surestate.command.Caller;
 import io.surestate.command.ExitCode;
+import io.surestate.command.connect.LoginClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Supplier;
 import java.util.logging.LogManager;
 
 /** The entry point of {@code surestate-commands}, which runs the short commands of all accounts of a host. */
 public final class CommandServiceMain {
     private static final String SOCKET = "/run/surestate-commands/socket";
-    private static final String USAGE =
-            "Usage: surestate-commands [--socket PATH [--until-input-ends]]    Default: " + SOCKET;
+    private static final String USAGE = """
+            Usage: surestate-commands [--socket PATH] [--servers HOST:PORT[,...]] [--until-input-ends]
+            Defaults: %s, and the servers that the login service or the agent of this host names""".formatted(SOCKET);
 
     private CommandServiceMain() {}
 
     public static void main(String[] args) {
         LogManager.getLogManager().reset();
-        boolean untilInputEnds = args.length == 3 && args[2].equals("--until-input-ends");
-        if (args.length != 0 && ((args.length != 2 && !untilInputEnds) || !args[0].equals("--socket"))) {
-            boolean asked = args[0].equals("--help");
-            (asked ? System.out : System.err).println(USAGE);
-            System.exit(asked ? ExitCode.DONE : ExitCode.USAGE);
+        System.exit(run(List.of(args).iterator()));
+    }
+
+    private static int run(Iterator<String> words) {
+        Path socket = Path.of(SOCKET);
+        Supplier<List<Endpoint>> servers =
+                () -> LoginClient.of(Caller.SELF, System.getenv()).servers();
+        boolean untilInputEnds = false;
+        try {
+            while (words.hasNext()) {
+                switch (words.next()) {
+                    case "--socket" -> socket = Path.of(words.next());
+                    case "--servers" -> servers = Suppliers.ofInstance(Endpoint.parseList(words.next()));
+                    case "--until-input-ends" -> untilInputEnds = true;
+                    case "--help" -> {
+                        System.out.println(USAGE);
+                        return ExitCode.DONE;
+                    }
+                    default -> throw new IllegalArgumentException();
+                }
+            }
+        } catch (IllegalArgumentException | NoSuchElementException malformed) {
+            System.err.println(USAGE);
+            return ExitCode.USAGE;
         }
         if (Caller.SELF.account().uid() == 0) {
             log("warning: runs as root (expected: an account that owns nothing but the socket's directory)");
         }
-        System.exit(serve(Path.of(args.length == 0 ? SOCKET : args[1]), untilInputEnds));
+        return serve(socket, new SiteServers(servers, System::nanoTime), untilInputEnds);
     }
 
-    private static int serve(Path socket, boolean untilInputEnds) {
-
-        try (ResidentServer server = ResidentServer.bind(socket, Host.ofThisProgram(true))) {
+    private static int serve(Path socket, SiteServers site, boolean untilInputEnds) {
+        try (ResidentServer server = ResidentServer.bind(socket, Host.ofThisProgram(true, site::containsAll))) {
             server.stopOnErrors();
             server.finishOnSignal();
             if (untilInputEnds) {

@@ -190,6 +190,9 @@ final class RemoteCaller implements Caller {
     /** An attached command has connections of its own, which follow renewed certificates. The steps of a job share theirs. */
     @Override
     public ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
+        if (!host.mayConnect().test(servers)) {
+            throw state.abandon(Elsewhere.USERS_PROCESS);
+        }
         if (state.isAttachable() && !request.step()) {
             return SELF.client(servers, random, credentials);
         }

@@ -24,7 +24,7 @@ public final class ResidentMain {
         LogManager.getLogManager().reset();
         boolean inJob = args.length > 2;
         Duration idleMax = inJob ? IDLE_MAX_IN_JOB : IDLE_MAX;
-        Host host = Host.ofThisProgram(false);
+        Host host = Host.ofThisProgram(false, anyServers -> true);
         MountNamespace mounts = new MountNamespace(host.mounts());
         try (ResidentServer server =
                 new ResidentServer((ServerSocketChannel) System.inheritedChannel(), Path.of(args[0]), host)) {

@@ -43,7 +43,7 @@ class ResidentServerTest {
     @BeforeEach
     void start() throws IOException {
         socket = directory.resolve("socket");
-        host = Host.of(true, Files.createFile(directory.resolve("cli.jar")));
+        host = Host.of(true, anyServers -> true, Files.createFile(directory.resolve("cli.jar")));
         server = ResidentServer.bind(socket, host);
         serving = new FutureTask<>(() -> {
             try (ResidentServer running = server) {

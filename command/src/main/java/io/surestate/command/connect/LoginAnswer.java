@@ -18,15 +18,21 @@ import java.util.Map;
  * @param refresh is the time after which to ask again
  */
 public record LoginAnswer(String servers, List<X509Certificate> authorities, String token, Duration refresh) {
-    /** Takes lines of {@code KEY=VALUE}. The exception's message says what the service did. */
-    static LoginAnswer parse(String text) throws IOException {
+    /** Takes lines of {@code KEY=VALUE}. */
+    static Map<String, String> values(String text) {
         Map<String, String> values = new HashMap<>();
         text.lines()
                 .map(line -> line.split("=", 2))
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> values.put(pair[0], pair[1]));
+        return values;
+    }
+
+    /** The exception's message says what the service did. */
+    static LoginAnswer parse(String text) throws IOException {
+        Map<String, String> values = values(text);
         if (values.containsKey("error")) {
-            String message = "says: " + values.get("error").replaceAll("\\p{Cc}", "?");
+            String message = "says: " + values.get("error");
             throw values.containsKey("temporary") ? new IOException(message) : new Refusal(message);
         }
         try {

@@ -1,5 +1,6 @@
 package io.surestate.command.connect;
 
+import io.surestate.client.Endpoint;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import java.io.EOFException;
@@ -7,7 +8,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -26,8 +29,11 @@ public record LoginClient(Caller caller, List<Path> paths) {
 
     /** The service's directory marks a login host. The agent's also exists in clusters without logins. */
     static LoginClient of(CliContext context) {
-        Caller caller = context.caller();
-        String named = context.environment().getOrDefault(VARIABLE, "");
+        return of(context.caller(), context.environment());
+    }
+
+    public static LoginClient of(Caller caller, Map<String, String> environment) {
+        String named = environment.getOrDefault(VARIABLE, "");
         return new LoginClient(
                 caller,
                 named.isEmpty()
@@ -41,6 +47,21 @@ public record LoginClient(Caller caller, List<Path> paths) {
 
     boolean exists() {
         return !paths.isEmpty();
+    }
+
+    /** Returns the servers that the sockets name, which they also do for an account that gets no token. */
+    public List<Endpoint> servers() {
+        List<Endpoint> servers = new ArrayList<>();
+        for (Path socket : paths) {
+            try {
+                String answer =
+                        new String(caller.readSocket(socket, ANSWER_BYTES_MAX, SILENCE_MAX), StandardCharsets.UTF_8);
+                servers.addAll(Endpoint.parseList(LoginAnswer.values(answer).getOrDefault("server", "")));
+            } catch (IOException | IllegalArgumentException namesNone) {
+                // The other socket may answer.
+            }
+        }
+        return servers;
     }
 
     /** Returns the first answer, or throws the failure of the first socket, with a message for users. */

@@ -2,6 +2,7 @@ package io.surestate.daemon.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.api.Names;
 import io.surestate.tls.LoginToken;
 import io.surestate.tls.Pem;
 import io.surestate.tls.TlsStore;
@@ -20,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Makes the reply for each account: lines of {@code KEY=VALUE} with the servers, the authority and a token, or with an error.
+ * Makes the reply for each account: lines of {@code KEY=VALUE} with the servers, and either the authority and a token or an error.
  * An account has at most one lookup at a time, however often it asks. Thread-safe.
  */
 public final class LoginReplies {
@@ -98,8 +99,7 @@ public final class LoginReplies {
             String authorities = Base64.getEncoder()
                     .encodeToString(Pem.encode(tls.authorities()).getBytes(UTF_8));
             return new Reply(
-                    "server=" + String.join(",", servers.get()) + "\nca=" + authorities + "\ntoken=" + token
-                            + "\nrefresh=" + REFRESH.toSeconds() + "\n",
+                    serverLine() + "ca=" + authorities + "\ntoken=" + token + "\nrefresh=" + REFRESH.toSeconds() + "\n",
                     now,
                     TOKEN_REUSE);
         } catch (InterruptedIOException slow) {
@@ -109,7 +109,12 @@ public final class LoginReplies {
         }
     }
 
-    private static String error(String message) {
-        return "error=" + message.replaceAll("\\p{Cntrl}", "?") + "\n";
+    private String serverLine() {
+        return "server=" + String.join(",", servers.get()) + "\n";
+    }
+
+    /** The command service gets no token, and learns from this reply to which servers it may connect. */
+    private String error(String message) {
+        return "error=" + Names.printable(message) + "\n" + serverLine();
     }
 }
