@@ -32,7 +32,7 @@ checkpointDir: /shared/surestate/checkpoints
 # resources: {cores: "2-63", memory: 480Gi}
 
 drivers:
-  # Enforce allocations with cgroups: AUTO, REQUIRED or OFF.
+  # Enforce allocations with cgroups: AUTO, REQUIRED or OFF. With AUTO and tls, a node without them gets no task.
   controlGroups: AUTO
   # Which tasks may use the RDMA adapters: AUTO, ALWAYS, REQUESTED or NEVER (docs/operate/gpu-nodes.md).
   rdma: AUTO

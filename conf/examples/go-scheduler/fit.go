@@ -68,7 +68,7 @@ func freeNodes(nodes map[string]*api.Node, allocations map[string]*api.Allocatio
 	for name, node := range nodes {
 		usable := node.Status.State == api.NodeState_NODE_STATE_READY && node.Status.Cordon == nil
 		for _, condition := range node.Status.Conditions {
-			usable = usable && condition.Name != "disk"
+			usable = usable && condition.Name != "disk" && condition.Name != "cgroups"
 		}
 		if usable {
 			all = append(all, freeOf(node, claims[name]))

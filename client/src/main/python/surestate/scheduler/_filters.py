@@ -22,7 +22,7 @@ def is_schedulable(node: messages.Node) -> bool:
     return (
         status.state == _READY
         and not status.HasField("cordon")
-        and all(condition.name != "disk" for condition in status.conditions)
+        and all(condition.name not in ("disk", "cgroups") for condition in status.conditions)
     )
 
 

@@ -77,7 +77,8 @@ public final class FreeResources implements FreeAmounts {
         return status.getState() == NodeState.NODE_STATE_READY
                 && !status.hasCordon()
                 && status.getConditionsList().stream()
-                        .noneMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
+                        .noneMatch(condition -> condition.getName().equals(Names.DISK_CONDITION)
+                                || condition.getName().equals(Names.CGROUPS_CONDITION));
     }
 
     /** What is left after one more placement. */

@@ -30,7 +30,7 @@ class ImageIT {
             cd c/hosts/n1
             sed -i 's#/etc/surestate/##; s#^dataDir:.*#dataDir: /var/lib/surestate/data#' surestated.yaml
             sed -i 's#/etc/surestate/##; s#^dataDir:.*#dataDir: /tmp/agent#; /^drivers:/,/^[a-z]/{/^drivers:/d;/^ /d}' surestate-agent.yaml
-            echo 'drivers: {isolateJobs: false, accounts: {admin: surestate}}' >>surestate-agent.yaml
+            echo 'drivers: {controlGroups: "OFF", isolateJobs: false, accounts: {admin: surestate}}' >>surestate-agent.yaml
             surestate-operator --help
             """;
 

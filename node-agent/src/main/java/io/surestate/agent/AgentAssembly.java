@@ -3,6 +3,7 @@ package io.surestate.agent;
 import static io.surestate.agent.AgentConfig.set;
 
 import com.google.protobuf.ByteString;
+import io.surestate.agent.cgroup.EnforcementStage;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.core.BootClock;
@@ -47,6 +48,7 @@ import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.agent.usage.TaskProcesses;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.agent.watchdog.ProcessWatchdog;
+import io.surestate.api.Names;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.NodeImages;
 import io.surestate.client.ClusterClient;
@@ -77,6 +79,7 @@ final class AgentAssembly {
     private final StorageAssembly storage;
     private final MonitoringAssembly node;
     private final DriverSettings settings;
+    private final Optional<EnforcementStage> enforcement;
     private final ProcessScans scans;
     private final FileSystemStage fileSystems;
     private final Optional<ImagePulls> images;
@@ -104,6 +107,7 @@ final class AgentAssembly {
         this.node = new MonitoringAssembly(agent, sources, attached, containers, storage);
         this.power = PowerAssembly.of(agent, identity, node.devices(), clock);
         this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers, storage.hidden());
+        this.enforcement = DriverAssembly.enforcement(agent, settings.isolation());
         this.hooks = HooksAssembly.of(agent, attached, settings, node);
         this.fileSystems = new FileSystemStage(
                 settings.shares(), agent.dataDir().path(), hooks.prolog().isPresent(), AgentThreads.hooks("mounts", 1));
@@ -132,6 +136,7 @@ final class AgentAssembly {
     /** A task is prepared from the first to the last, and released in reverse. */
     private List<TaskStage> stages(LogCopies logCopies) {
         List<TaskStage> stages = new ArrayList<>();
+        enforcement.ifPresent(stages::add);
         stages.add(fileSystems);
         stages.add(logCopies);
         images.ifPresent(stages::add);
@@ -169,6 +174,11 @@ final class AgentAssembly {
         // The driver has installed the helper that these checks use.
         node.watchConditions(settings, fileSystems);
         node.watch("unkillable", driver::unkillable);
+        enforcement.ifPresent(stage -> {
+            // The first registration has the condition, so that no task is placed before it.
+            node.devices().setCondition(Names.CGROUPS_CONDITION, stage.problem());
+            node.watch(Names.CGROUPS_CONDITION, stage::problem);
+        });
         storage.watchCondition(node);
         TaskRunner runner = new TaskRunner(driver, stages);
         runner.recover();

@@ -179,8 +179,9 @@ public record AgentConfig(
      * How tasks are run.
      *
      * @param pinCores Pin tasks that have no cgroup to their cores with {@code taskset}. Default: {@code true}.
-     * @param controlGroups Whether cgroups enforce allocations. {@code AUTO} uses them if possible; with
-     *     {@code REQUIRED} the agent does not start without them. Default: {@code AUTO}.
+     * @param controlGroups Whether cgroups enforce allocations. With {@code AUTO}, an agent that cannot use them
+     *     takes no task if it has {@code tls}, and otherwise enforces no limits. With {@code REQUIRED} it does not start. With {@code OFF}
+     *     it enforces no limits. Default: {@code AUTO}.
      * @param controlGroupParent Parent of the tasks' cgroups, relative to the root of each hierarchy. Default:
      *     {@code surestate}.
      * @param processesMax Limit of processes and threads per task, enforced by cgroups; up to 4,194,304, or 0 for no

@@ -3,6 +3,7 @@ package io.surestate.agent;
 import static io.surestate.agent.AgentConfig.set;
 
 import io.surestate.agent.cgroup.ControlGroups;
+import io.surestate.agent.cgroup.EnforcementStage;
 import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.discovery.GpuMemoryNodes;
@@ -129,7 +130,7 @@ final class DriverAssembly {
                 if (set(drivers.controlGroups()) == AgentConfig.UseControlGroups.REQUIRED) {
                     throw new IOException("drivers.controlGroups: REQUIRED, but " + e.getMessage(), e);
                 }
-                LOG.warn("Cgroups unavailable, resource limits are not enforced: {}", e.toString());
+                LOG.warn("Cgroups unavailable, resource limits cannot be enforced: {}", e.toString());
             }
         }
         return new Isolation(
@@ -140,6 +141,15 @@ final class DriverAssembly {
                 new GpuMemoryNodes(AgentContext.PROC, sysfs),
                 set(drivers.isolateGpuMemory()),
                 ImexDevices.OF_THIS_NODE);
+    }
+
+    /** An agent with a certificate belongs to a secured cluster, whose users must not get at each other's resources. */
+    static Optional<EnforcementStage> enforcement(AgentContext agent, Isolation isolation) {
+        return agent.tls()
+                .filter(secured ->
+                        set(set(agent.config().drivers()).controlGroups()) != AgentConfig.UseControlGroups.OFF)
+                .map(secured -> new EnforcementStage(
+                        isolation.groups(), () -> isolation.node().get().getDevicesCount() > 0));
     }
 
     static NetworkSegments segments(AgentContext agent, DriverSettings settings) {

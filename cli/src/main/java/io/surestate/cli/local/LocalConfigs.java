@@ -96,10 +96,10 @@ final class LocalConfigs {
                 + quoted(directory.bootstrapTokenSha256()) + "}\n";
     }
 
-    /** The admin's tasks run as the current account, without the isolation that needs root. */
+    /** The admin's tasks run as the current account, without the isolation and the cgroups that need root. */
     static String agentSecurity(ClusterDirectory directory, String node) {
         return tls(directory.agentFiles(node)) + "drivers: {accounts: {admin: "
-                + quoted(System.getProperty("user.name")) + "}, isolateJobs: false}\n";
+                + quoted(System.getProperty("user.name")) + "}, isolateJobs: false, controlGroups: \"OFF\"}\n";
     }
 
     private static String tls(TlsFiles files) {

@@ -17,15 +17,26 @@ public final class ControlGroups implements AutoCloseable {
     static final List<String> CONTROLLERS = List.of("cpu", "cpuset", "devices", "memory", "pids");
     private static final List<String> NEEDED = List.of("cpuset", "memory", "pids");
     private static final int MOUNT_POINT_FIELD = 4;
+    private static final String CAPABILITIES = "CapEff:";
+    private static final long CAP_NET_ADMIN = 1L << 12;
+    private static final long CAP_SYS_ADMIN = 1L << 21;
+    private static final long CAP_BPF = 1L << 39;
 
     private final boolean unified;
+    private final boolean limitsCpu;
     private final boolean guardsDevices;
     private final NodeCgroup nodeCgroup;
     private final String cgroupPath;
     private final Optional<Path> v2Mount;
 
     private ControlGroups(
-            boolean unified, boolean guardsDevices, NodeCgroup nodeCgroup, String cgroupPath, Optional<Path> v2Mount) {
+            boolean unified,
+            boolean limitsCpu,
+            boolean guardsDevices,
+            NodeCgroup nodeCgroup,
+            String cgroupPath,
+            Optional<Path> v2Mount) {
+        this.limitsCpu = limitsCpu;
         this.guardsDevices = guardsDevices;
         this.v2Mount = v2Mount;
         this.unified = unified;
@@ -63,10 +74,35 @@ public final class ControlGroups implements AutoCloseable {
                 .findFirst());
         return new ControlGroups(
                 unified.isPresent(),
-                unified.isPresent() || used.containsKey("devices"),
+                unified.isPresent()
+                        ? NodeCgroup.words(unified.get(), "cgroup.controllers").contains("cpu")
+                        : used.containsKey("cpu"),
+                unified.isPresent() ? mayFilterDevices(proc) : used.containsKey("devices"),
                 nodeCgroup,
                 cgroupPath,
                 v2Mount);
+    }
+
+    /** The filter of cgroup v2 is a BPF program; see capabilities(7). */
+    private static boolean mayFilterDevices(Path proc) throws IOException {
+        long held = Files.readAllLines(proc.resolve("self/status"), StandardCharsets.ISO_8859_1).stream()
+                .filter(line -> line.startsWith(CAPABILITIES))
+                .mapToLong(line -> Long.parseUnsignedLong(
+                        line.substring(CAPABILITIES.length()).strip(), 16))
+                .findFirst()
+                .orElse(0);
+        return (held & CAP_SYS_ADMIN) != 0 || ((held & CAP_BPF) != 0 && (held & CAP_NET_ADMIN) != 0);
+    }
+
+    /** Returns what these groups lack to enforce every limit of a task, or an empty text. */
+    String missing(boolean nodeHasDevices) {
+        if (!limitsCpu) {
+            return "the cgroup controller cpu";
+        }
+        if (nodeHasDevices && !guardsDevices) {
+            return unified ? "CAP_BPF and CAP_NET_ADMIN, to deny devices" : "the cgroup controller devices";
+        }
+        return "";
     }
 
     /** Whether a task can be denied device files. */

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.agent.stage.Preparation;
+import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -39,7 +42,23 @@ class ControlGroupsTest {
         Path proc = root.resolve("proc");
         Files.createDirectories(proc.resolve("self"));
         Files.writeString(proc.resolve("self/mountinfo"), mounts);
+        Files.writeString(proc.resolve("self/status"), "CapEff:\t0000000000001000\n");
         return proc;
+    }
+
+    @Test
+    void aNodeWithDevicesNeedsTheRightToDenyThem() throws IOException {
+        Path proc = unifiedMachine();
+        Optional<ControlGroups> without = Optional.of(ControlGroups.open(proc, "surestate", "n1"));
+        Files.writeString(proc.resolve("self/status"), "CapEff:\t0000008000001000\n");
+        Optional<ControlGroups> with = Optional.of(ControlGroups.open(proc, "surestate", "n1"));
+
+        assertThat(new EnforcementStage(without, () -> false).problem()).isEmpty();
+        assertThat(new EnforcementStage(without, () -> true).problem()).contains("CAP_BPF");
+        assertThat(new EnforcementStage(with, () -> true).prepare(DesiredTask.getDefaultInstance()))
+                .isEqualTo(Preparation.READY);
+        assertThat(new EnforcementStage(Optional.empty(), () -> false).prepare(DesiredTask.getDefaultInstance()))
+                .isInstanceOf(Preparation.Failed.class);
     }
 
     @Test

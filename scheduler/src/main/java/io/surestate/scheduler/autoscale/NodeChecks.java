@@ -27,6 +27,9 @@ final class NodeChecks {
         if (cordon.getAutomatic()) {
             return Optional.of("is unhealthy: " + cordon.getReason());
         }
+        if (node.lacksCgroups()) {
+            return Optional.of("cannot enforce limits");
+        }
         return node.diskFull() ? Optional.of("has a full disk") : Optional.empty();
     }
 

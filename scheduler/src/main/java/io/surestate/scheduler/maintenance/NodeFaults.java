@@ -79,6 +79,7 @@ final class NodeFaults {
     private static boolean limitsJobs(String condition) {
         return DeviceCondition.named(condition).isPresent()
                 || condition.equals(Names.DISK_CONDITION)
+                || condition.equals(Names.CGROUPS_CONDITION)
                 || condition.startsWith(Names.INACTIVE_LINKS_PREFIX);
     }
 }

@@ -370,6 +370,9 @@ public final class FeatureLevels {
     /** A token can have the role {@code router}. */
     public static final int ROUTERS = 14;
 
+    /** A node with the condition {@code cgroups} takes no placement. */
+    public static final int ENFORCED_LIMITS = 14;
+
     /** A put can expect the values of objects that have no revision. */
     public static final int EXPECTED_VALUES = 14;
 

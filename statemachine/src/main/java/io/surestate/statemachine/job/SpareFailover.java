@@ -192,7 +192,7 @@ final class SpareFailover {
 
     static boolean usable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         NodeEntry node = txn.state().node(allocation.getNode()).orElseThrow();
-        return node.schedulable()
+        return node.schedulableAt(txn.state().meta().getFeatureLevel())
                 && !CheckpointLocations.areOnOtherDisk(
                         entry.job(), allocation.getNode(), node.node().getSpec())
                 && ImexChannels.isStillRight(txn.state(), allocation)

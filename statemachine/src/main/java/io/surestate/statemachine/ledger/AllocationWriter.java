@@ -169,8 +169,9 @@ final class AllocationWriter {
                     Long.toString(epoch));
             return Optional.empty();
         }
-        boolean exempt = ignoresCordon && node.get().schedulableIgnoringCordon();
-        return exempt || NodeEligibility.check(conflicts, node.get()) ? node : Optional.empty();
+        int level = txn.state().meta().getFeatureLevel();
+        boolean exempt = ignoresCordon && node.get().schedulableIgnoringCordonAt(level);
+        return exempt || NodeEligibility.check(conflicts, node.get(), level) ? node : Optional.empty();
     }
 
     private boolean takesSomething(Placement placement) {

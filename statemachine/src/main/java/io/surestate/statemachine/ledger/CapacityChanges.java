@@ -124,14 +124,14 @@ public final class CapacityChanges {
     private static NodeCapacity capacityOf(NodeEntry entry, int level) {
         Predicate<DeviceCondition> heeded = FeatureLevels.deviceConditions(level);
         boolean hasUsableDevices =
-                entry.schedulable() && entry.deviceConditions().stream().noneMatch(heeded);
+                entry.schedulableAt(level) && entry.deviceConditions().stream().noneMatch(heeded);
         long cores =
                 level >= FeatureLevels.USAGE_SUMS ? entry.capacity().cores().totalMilli() : 0;
         return NodeCapacity.newBuilder()
                 .setDevicesMilli(entry.capacity().devices().totalMilli())
                 .setUsableMilli(hasUsableDevices ? entry.usableDevices().totalMilli() : 0)
                 .setCpuMilli(cores)
-                .setUsableCpuMilli(entry.schedulable() ? cores : 0)
+                .setUsableCpuMilli(entry.schedulableAt(level) ? cores : 0)
                 .setOff(isOff(entry.node().getStatus()))
                 .build();
     }

@@ -117,7 +117,7 @@ public final class ConfirmHoldHandler {
         Optional<DeviceShare> unhealthy = allocation.getClaim().getDevicesList().stream()
                 .filter(share -> node.quarantined(share.getOrdinal()))
                 .findFirst();
-        if (!NodeEligibility.check(conflicts, node)) {
+        if (!NodeEligibility.check(conflicts, node, txn.state().meta().getFeatureLevel())) {
             return;
         }
         if (unhealthy.isPresent()) {

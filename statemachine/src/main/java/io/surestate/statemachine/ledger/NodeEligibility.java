@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.Names;
 import io.surestate.api.Words;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.statemachine.decision.StoredText;
@@ -23,10 +24,17 @@ public final class NodeEligibility {
         long full = state.nodes().stream()
                 .filter(entry -> entry.diskFull() && !isStopping(entry))
                 .count();
+        long unenforced = state.nodes().stream()
+                .filter(entry -> entry.lacksCgroups() && !isStopping(entry))
+                .count();
         return Stream.of(
                         Cordons.describe(state),
                         silent == 0 ? "" : Words.counted(silent, "node") + " SUSPECTED or LOST",
-                        full == 0 ? "" : Words.counted(full, "node") + " with a full disk")
+                        full == 0 ? "" : Words.counted(full, "node") + " with a full disk",
+                        unenforced == 0
+                                ? ""
+                                : Words.counted(unenforced, "node") + " that cannot enforce limits (condition "
+                                        + Names.CGROUPS_CONDITION + ")")
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -41,7 +49,7 @@ public final class NodeEligibility {
     }
 
     /** Adds a conflict where it does not. */
-    static boolean check(Conflicts conflicts, NodeEntry node) {
+    static boolean check(Conflicts conflicts, NodeEntry node, int level) {
         if (node.ready() && node.cordoned()) {
             conflicts.add(
                     ConflictKind.CONFLICT_KIND_CORDONED,
@@ -56,7 +64,14 @@ public final class NodeEligibility {
                     "disk",
                     "full",
                     conflicts.text(StoredText.FREE_DISK_SPACE) + node.node().getName() + " tells where");
-        } else if (!node.schedulable()) {
+        } else if (node.ready() && !node.schedulableAt(level)) {
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_NODE,
+                    node.node().getName(),
+                    "condition",
+                    Names.CGROUPS_CONDITION,
+                    "none; ssctl node get " + node.node().getName() + " has the remedy");
+        } else if (!node.ready()) {
             conflicts.add(
                     ConflictKind.CONFLICT_KIND_NODE,
                     node.node().getName(),
@@ -64,6 +79,6 @@ public final class NodeEligibility {
                     node.node().getStatus().getState().name().replace("NODE_STATE_", ""),
                     "READY");
         }
-        return node.schedulable();
+        return node.schedulableAt(level);
     }
 }

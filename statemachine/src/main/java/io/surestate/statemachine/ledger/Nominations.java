@@ -173,7 +173,7 @@ final class Nominations {
 
     private static boolean isUseless(StateTransaction txn, Allocation nomination) {
         NodeEntry node = txn.state().node(nomination.getNode()).orElseThrow();
-        return isUnobtainable(node, nomination)
+        return isUnobtainable(node, nomination, txn.state().meta().getFeatureLevel())
                 || isUnrated(txn.state(), node, nomination)
                 || !JobAllocations.hasReadyDevices(txn, node, nomination)
                 || !ImexChannels.isStillRight(txn.state(), nomination)
@@ -198,11 +198,11 @@ final class Nominations {
     }
 
     /** Nominations do not wait for an unresponsive node or unhealthy hardware. */
-    private static boolean isUnobtainable(NodeEntry node, Allocation nomination) {
+    private static boolean isUnobtainable(NodeEntry node, Allocation nomination, int level) {
         boolean unhealthy = nomination.getClaim().getDevicesList().stream()
                 .map(DeviceShare::getOrdinal)
                 .anyMatch(node::quarantined);
-        return !node.schedulable() || unhealthy;
+        return !node.schedulableAt(level) || unhealthy;
     }
 
     /** A budget was put over a node whose draw is unknown. */

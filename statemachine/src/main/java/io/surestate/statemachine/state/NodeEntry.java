@@ -11,6 +11,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatusOrBuilder;
 import io.surestate.api.v1.Quarantine;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.value.AllocationStates;
 import io.surestate.statemachine.state.value.Amounts;
 import io.surestate.statemachine.state.value.Invariants;
@@ -158,14 +159,32 @@ public final class NodeEntry {
 
     /** Whether something new may be placed here. */
     public boolean schedulable() {
-        return ready() && !cordoned() && !diskFull();
+        return schedulableAt(FeatureLevels.NEWEST);
+    }
+
+    /** The same by the rules of a feature level, which apply must follow. */
+    public boolean schedulableAt(int level) {
+        return !cordoned() && canRunTasksAt(level);
+    }
+
+    private boolean canRunTasksAt(int level) {
+        return ready() && !diskFull() && !(level >= FeatureLevels.ENFORCED_LIMITS && lacksCgroups());
+    }
+
+    /** Whether its agent cannot enforce the limits of tasks, and must. */
+    public boolean lacksCgroups() {
+        return hasCondition(Names.CGROUPS_CONDITION);
     }
 
     /** Whether the disk is full. Such a node fails every task at once and would otherwise attract them all. */
     public boolean diskFull() {
+        return hasCondition(Names.DISK_CONDITION);
+    }
+
+    private boolean hasCondition(String name) {
         return node.getStatus().getConditionsCount() > 0
                 && node.getStatus().getConditionsList().stream()
-                        .anyMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
+                        .anyMatch(condition -> condition.getName().equals(name));
     }
 
     /** Its conditions under which tasks cannot use their accelerators. Those of a node that is off are outdated. */
@@ -185,8 +204,11 @@ public final class NodeEntry {
 
     /** Returns whether a job with {@code ignoreCordons} may start here. */
     public boolean schedulableIgnoringCordon() {
-        return ready()
-                && !diskFull()
+        return schedulableIgnoringCordonAt(FeatureLevels.NEWEST);
+    }
+
+    public boolean schedulableIgnoringCordonAt(int level) {
+        return canRunTasksAt(level)
                 && (!cordoned() || CordonedNodes.obstacle(node.getStatus()).isEmpty());
     }
 

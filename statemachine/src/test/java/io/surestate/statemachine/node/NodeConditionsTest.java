@@ -23,6 +23,8 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConditionsTest {
     private static final long HOUR = 3_600_000;
@@ -187,6 +189,22 @@ class NodeConditionsTest {
             assertThat(NodeEligibility.withheld(cluster.state())).isEmpty();
             cluster.loseNode("n1");
             assertThat(NodeEligibility.withheld(cluster.state())).isEqualTo("1 node SUSPECTED or LOST");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.ENFORCED_LIMITS - 1, FeatureLevels.ENFORCED_LIMITS})
+    void theLedgerRefusesANodeThatCannotEnforceLimitsFromItsLevelOn(int level) {
+        try (TestCluster cluster = cluster()) {
+            cluster.run(Commands.raiseLevel(level));
+            tell(cluster, 1, Names.CGROUPS_CONDITION);
+
+            Envelope plan = Plans.commit(Plans.named("more", Plans.on(cluster, "n1", Plans.device(1))));
+
+            assertThat(cluster.run(plan).getPlan().getConflictsList())
+                    .hasSize(level < FeatureLevels.ENFORCED_LIMITS ? 0 : 1)
+                    .allMatch(conflict -> conflict.getMessage().contains("cgroups"));
+            assertThat(node(cluster).schedulable()).isFalse();
         }
     }
 

@@ -192,7 +192,9 @@ class SecuredHostsTest {
                                 "/var/backups/surestate",
                                 directory.resolve("backups").toString())
                         .replace("/var/lib/surestate", directory.resolve(name).toString())
-                        .replace("admin: nobody", "alice: nobody"));
+                        .replace("admin: nobody", "alice: nobody")
+                        // A host of its own has no cgroups.
+                        .replace("\ndrivers:", "\ndrivers:\n  controlGroups: 'OFF'"));
         clocks.put(name, new WallClock(clockLibrary, directory.resolve(name + ".clock")));
         cluster.useEnvironment(name, clocks.get(name).environment());
         if (SERVERS.contains(name)) {
