@@ -1,6 +1,7 @@
 package io.surestate.cli;
 
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.Names;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.client.SurestateException;
@@ -107,10 +108,11 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             announceOutage(refused.outcomeUnknown());
         }
         printError(rule.orElse("") + ErrorCodes.shortName(refused.code()) + ": "
-                + refused.detail().getMessage());
+                + Names.printable(refused.detail().getMessage()));
         if (refused.outcomeUnknown()) {
             err.println("The request may or may not have taken effect. Check its outcome: ssctl request get "
-                    + refused.requestId() + "\nThe same command with --request-id " + refused.requestId()
+                    + refused.requestId());
+            err.println("The same command with --request-id " + refused.requestId()
                     + " is a safe retry and also returns the outcome.");
             return exitCode;
         }
@@ -188,7 +190,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                 : Optional.empty();
     }
 
+    /** A command's own message may have several lines. */
     private void printError(String message) {
-        err.println(slurmCommand.map(SlurmWording::prefix).orElse("ssctl: ") + Tokens.redact(message));
+        err.print(slurmCommand.map(SlurmWording::prefix).orElse("ssctl: ") + Tokens.redact(message) + "\n");
     }
 }

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 /**
  * Gives commands their streams, environment, clock and threads, so that tests can replace them. Immutable.
  *
+ * @param out escapes control characters, as {@code err} does; see {@link TextStream}
  * @param home the home directory of the user's account
  * @param time measures elapsed time
  * @param threads creates daemon threads
@@ -33,6 +34,8 @@ public record CliContext(
         RandomGenerator random,
         Caller caller) {
     public CliContext {
+        out = new TextStream(out);
+        err = new TextStream(err);
         environment = Map.copyOf(environment);
     }
 

@@ -8,6 +8,7 @@ public record FileStatus(int mode, boolean writable) {
     private static final int TYPE = 0xF000;
     private static final int REGULAR = 0x8000;
     private static final int DIRECTORY = 0x4000;
+    private static final int CHARACTER_DEVICE = 0x2000;
     private static final int OTHERS_READ = 4;
     private static final int ANY_EXECUTE = 0b001_001_001;
 
@@ -17,6 +18,11 @@ public record FileStatus(int mode, boolean writable) {
 
     public boolean isDirectory() {
         return (mode & TYPE) == DIRECTORY;
+    }
+
+    /** Terminals are such devices. */
+    public boolean isCharacterDevice() {
+        return (mode & TYPE) == CHARACTER_DEVICE;
     }
 
     public boolean isExecutable() {

@@ -113,7 +113,8 @@ public final class AgentMain implements Callable<Integer> {
                 new ProcessScans(new ProcessTable(AgentContext.PROC, AgentThreads.unbounded("proc")), System::nanoTime);
         List<AgentProcess> processes = new ArrayList<>();
         for (int i = 0; i < configs.size(); i++) {
-            log.info("Starting with configuration:\n{}", ConfigFile.write(configs.get(i)));
+            log.info("Starting with configuration:");
+            ConfigFile.write(configs.get(i)).lines().forEach(line -> log.info("  {}", line));
             processes.add(
                     set(configs.get(i).fakeNodes()).isEmpty()
                             ? AgentAssembly.of(configs.get(i), dataDirs.get(i), new SecureRandom(), scans, ownWatchdog)

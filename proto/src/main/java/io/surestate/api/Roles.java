@@ -18,7 +18,8 @@ public final class Roles {
     public static final String BOOTSTRAP = "admin";
 
     /** The roles of people and programs, for messages and help texts. */
-    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, portal, viewer, router or metrics";
+    public static final String CLIENT_ROLES =
+            "admin, operator, scheduler, user, member, portal, viewer, router or metrics";
 
     /** The role of a person or program for which none is named. */
     public static final Role DEFAULT = Role.ROLE_MEMBER;

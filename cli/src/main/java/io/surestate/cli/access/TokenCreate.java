@@ -56,7 +56,8 @@ public final class TokenCreate extends ClusterCommand {
     protected int execute(Session session) {
         Role parsed = Roles.named(role.toLowerCase(Locale.ROOT))
                 .orElseThrow(() -> CliException.usage(Names.message("--role", role, Roles.CLIENT_ROLES)));
-        if ((parsed == Role.ROLE_MEMBER || parsed == Role.ROLE_USER) && session.tenant().isEmpty()) {
+        if ((parsed == Role.ROLE_MEMBER || parsed == Role.ROLE_USER)
+                && session.tenant().isEmpty()) {
             throw CliException.usage("--tenant: absent (expected: the user's tenant, such as --tenant default)");
         }
         Roles.clientProblem(name, parsed, session.tenant()).ifPresent(problem -> {

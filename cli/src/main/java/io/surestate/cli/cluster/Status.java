@@ -74,9 +74,9 @@ public final class Status extends ClusterCommand {
         print(stale);
         boolean led = servers.stream().anyMatch(server -> server.getRole() == ServerRole.SERVER_ROLE_LEADER);
         context.err()
-                .println("ssctl: " + (led ? why.getMessage() : withoutLeader(servers))
+                .print("ssctl: " + (led ? why.getMessage() : withoutLeader(servers))
                         + "\nThe status above is the last known state of "
-                        + servers.get(0).getId() + ".");
+                        + servers.get(0).getId() + ".\n");
         return ExitCode.UNAVAILABLE;
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.cli.doctor;
 
+import io.surestate.api.Names;
 import io.surestate.command.output.Resource;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,7 @@ record Finding(String check, Level level, String message, String advice) {
     }
 
     String text() {
-        return String.format(Locale.ROOT, "%-7s  %-12s  %s\n", level, check, message)
+        return String.format(Locale.ROOT, "%-7s  %-12s  %s\n", level, check, Names.printable(message))
                 + (advice.isEmpty() ? "" : " ".repeat(23) + advice + "\n");
     }
 }

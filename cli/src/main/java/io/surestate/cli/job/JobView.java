@@ -3,7 +3,6 @@ package io.surestate.cli.job;
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
-import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.node.ShortNames;
@@ -260,7 +259,7 @@ final class JobView {
     private static String dataSets(Job job) {
         return job.getSpec().getGroupsList().stream()
                 .flatMap(group -> group.getDataSetsList().stream())
-                .map(one -> Names.printable(one.getName() + "=" + one.getPath() + "@" + one.getVersion()))
+                .map(one -> one.getName() + "=" + one.getPath() + "@" + one.getVersion())
                 .distinct()
                 .collect(Collectors.joining(", "));
     }

@@ -48,9 +48,7 @@ final class SchedulingView {
         if (job.getStatus().hasArray()) {
             addArray(table, spec.getArray(), job.getStatus().getArray());
         }
-        spec.getAnnotationsList()
-                .forEach(note -> table.row(
-                        "Annotation:", note.getKey() + "=" + note.getValue().replaceAll("[\\p{Cc}\\p{Cf}]", " ")));
+        spec.getAnnotationsList().forEach(note -> table.row("Annotation:", note.getKey() + "=" + note.getValue()));
     }
 
     /** The actual time is that of the last attempt, from its allocation on. */

@@ -1,5 +1,6 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.Names;
 import io.surestate.api.Words;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.GetNodeRequest;
@@ -9,6 +10,7 @@ import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
+import io.surestate.command.output.Verbatim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -86,7 +88,7 @@ final class DrainProgress {
 
     private void report(String line) {
         if (context.errorIsTerminal().getAsBoolean()) {
-            context.err().print("\r\u001b[K" + line);
+            Verbatim.print(context.err(), "\r\u001b[K" + Names.printable(line));
             context.err().flush();
         } else if (!line.equals(shown)) {
             context.err().println(line);

@@ -9,11 +9,8 @@ import java.util.List;
  * @param advisory whether a difference is only a warning, with which the node still passes
  */
 record Comparison(String check, String offered, String usable, List<String> remedies, boolean advisory) {
-    /** The texts come from a task, an image and a node, so they get no control characters onto the terminal. */
     Comparison {
-        offered = printable(offered);
-        usable = printable(usable);
-        remedies = remedies.stream().map(Comparison::printable).distinct().toList();
+        remedies = remedies.stream().distinct().toList();
     }
 
     Comparison(String check, String offered, String usable, List<String> remedies) {
@@ -37,9 +34,5 @@ record Comparison(String check, String offered, String usable, List<String> reme
             return "ok";
         }
         return advisory ? "warning" : "FAILED";
-    }
-
-    private static String printable(String text) {
-        return text.replaceAll("\\p{C}", " ");
     }
 }

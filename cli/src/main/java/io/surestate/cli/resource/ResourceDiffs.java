@@ -1,6 +1,7 @@
 package io.surestate.cli.resource;
 
 import io.surestate.api.ConfigResources;
+import io.surestate.api.Names;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.DiffResourcesRequest;
@@ -54,6 +55,6 @@ public final class ResourceDiffs {
     }
 
     private static String line(String sign, String key, Map<String, String> fields) {
-        return fields.containsKey(key) ? sign + " " + key + ": " + fields.get(key) + "\n" : "";
+        return fields.containsKey(key) ? sign + " " + key + ": " + Names.printable(fields.get(key)) + "\n" : "";
     }
 }

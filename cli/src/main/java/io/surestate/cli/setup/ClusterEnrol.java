@@ -35,7 +35,10 @@ public final class ClusterEnrol implements Callable<Integer> {
     @Parameters(paramLabel = "HOST", description = HostSpec.SYNTAX + " as in init, or a client's name.")
     private String target = "";
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + ROLES + ". Default: member with --tenant, else agent.")
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            description = "One of " + ROLES + ". Default: member with --tenant, else agent.")
     private String roleName = "";
 
     @Mixin
@@ -82,10 +85,10 @@ public final class ClusterEnrol implements Callable<Integer> {
                 + " to the host, and run in it as root:\n  sh install.sh " + Roles.name(role);
         if (role == Role.ROLE_AGENT) {
             directory.enrolAgent(host, length);
-            context.out().println(install + "\n  systemctl enable --now surestate-agent");
+            context.out().print(install + "\n  systemctl enable --now surestate-agent\n");
         } else if (role == Role.ROLE_LOGIN) {
             directory.enrolLoginHost(host, length);
-            context.out().println(install + "\n  systemctl enable --now surestate-login surestate-commands");
+            context.out().print(install + "\n  systemctl enable --now surestate-login surestate-commands\n");
         } else {
             directory.enrolServer(host, true, altNames.hosts(), length);
             context.out().printf("""

@@ -52,7 +52,7 @@ public final class ClusterRotateCa implements Callable<Integer> {
             }
             default -> throw CliException.usage(Names.message("STEP", step, "start, reissue or finish"));
         };
-        context.out().println(ClusterRenew.DISTRIBUTE + "\n" + next);
+        context.out().print(ClusterRenew.DISTRIBUTE + "\n" + next + "\n");
         return ExitCode.DONE;
     }
 }

@@ -1,6 +1,8 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.command.CliContext;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
@@ -28,17 +30,19 @@ final class ProgressLine implements AutoCloseable {
         if (!context.errorIsTerminal().getAsBoolean()) {
             return new ProgressLine(Optional.empty());
         }
+        // The bar redraws itself with carriage returns, which pass only as bytes.
+        PrintStream terminal = new PrintStream(context.err(), true, StandardCharsets.UTF_8);
         ProgressBar bar = new ProgressBarBuilder()
                 .setTaskName("Simulating")
                 .setInitialMax(all)
                 .setUnit(" " + unit, 1)
                 .setStyle(ProgressBarStyle.ASCII)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
-                .setConsumer(new ConsoleProgressBarConsumer(context.err(), WIDTH) {
+                .setConsumer(new ConsoleProgressBarConsumer(terminal, WIDTH) {
                     @Override
                     public void close() {
                         // Would begin a new line; the one with the bar is wiped instead.
-                        context.err().print('\r' + " ".repeat(WIDTH) + '\r');
+                        terminal.print('\r' + " ".repeat(WIDTH) + '\r');
                     }
                 })
                 .build();

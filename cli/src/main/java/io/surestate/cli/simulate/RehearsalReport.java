@@ -108,9 +108,7 @@ record RehearsalReport(Recording recording, Rehearsal rehearsal, List<String> ca
                         + (jobs.size() > JOBS_SHOWN_MAX ? ", all of which -o json lists" : "")
                         + jobs.stream()
                                 .limit(JOBS_SHOWN_MAX)
-                                .map(job -> ("  " + job.recorded().id() + "  " + job.problem())
-                                        .replaceAll("\\p{Cc}", "?")
-                                        .stripTrailing())
+                                .map(job -> ("  " + job.recorded().id() + "  " + job.problem()).stripTrailing())
                                 .collect(Collectors.joining("\n", "\n", "\n"));
     }
 

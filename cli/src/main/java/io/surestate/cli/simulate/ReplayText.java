@@ -41,8 +41,6 @@ final class ReplayText {
     }
 
     static String notes(List<String> notes) {
-        return notes.stream()
-                .map(note -> "  (" + note.replaceAll("\\p{Cc}", "?") + ")\n")
-                .collect(Collectors.joining());
+        return notes.stream().map(note -> "  (" + note + ")\n").collect(Collectors.joining());
     }
 }

@@ -143,11 +143,11 @@ class NodeResultTest {
 
     @Test
     void withheldDevicesAreNotRequestedAndTheirReasonIsTheRemedy() {
-        node.getStatusBuilder().addConditionsBuilder().setName("cdi").setReason("run \033[2Jnvidia-ctk");
+        node.getStatusBuilder().addConditionsBuilder().setName("cdi").setReason("run nvidia-ctk");
 
         assertThat(job().getSpec().getGroups(0).getResources().getDevicesList()).isEmpty();
         assertThat(failed(result(HEALTHY)).get(0).remedies())
-                .containsExactly("The node has the condition cdi: run  [2Jnvidia-ctk.");
+                .containsExactly("The node has the condition cdi: run nvidia-ctk.");
     }
 
     @Test

@@ -19,7 +19,7 @@ public final class JobChangeLoop {
                 Warnings.print(context, change.apply(job).getWarningsList());
             } catch (SurestateException refused) {
                 if (last != null) {
-                    context.err().println(last.getMessage());
+                    context.err().print(last.getMessage() + "\n");
                 }
                 if (refused.detail().getRetryable() || refused.outcomeUnknown()) {
                     throw refused;

@@ -3,6 +3,7 @@ package io.surestate.command.output;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import com.google.protobuf.Message;
+import io.surestate.api.Names;
 import io.surestate.command.OutputClosedException;
 import io.surestate.command.output.Resource.Body;
 import io.surestate.manifest.dialect.Documents;
@@ -37,7 +38,7 @@ public final class Printer {
     public void one(Resource resource, Supplier<String> table) {
         switch (format) {
             case TABLE -> out.print(table.get());
-            case NAME -> out.println(resource.name());
+            case NAME -> out.print(resource.name() + "\n");
             case JSON, YAML -> document((writer, json) -> resource.body().fields(writer, json));
         }
     }
@@ -86,7 +87,7 @@ public final class Printer {
             case TABLE -> out.println(line.get());
             case NAME -> out.println(resource.name());
             case JSON -> out.println(text(resource.body(), new StringWriter(), JSON_LINES));
-            case YAML -> out.println("---\n" + text(resource.body(), new StringWriter(), Documents::yaml));
+            case YAML -> out.print("---\n" + text(resource.body(), new StringWriter(), Documents::yaml) + "\n");
         }
         if (out.checkError()) {
             throw new OutputClosedException();
@@ -104,7 +105,8 @@ public final class Printer {
     }
 
     private void document(Body body) {
-        out.println(text(body, new StringWriter(), format == OutputFormat.JSON ? Documents::json : Documents::yaml));
+        out.print(
+                text(body, new StringWriter(), format == OutputFormat.JSON ? Documents::json : Documents::yaml) + "\n");
     }
 
     /** Creates the generator for a document. */
@@ -120,6 +122,22 @@ public final class Printer {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        return text.toString().stripTrailing();
+        return withEscapes(text.toString().stripTrailing());
+    }
+
+    /**
+     * The generators leave some control characters in quoted strings. These get the format's own escapes, so that a parser reads the
+     * same value. Only YAML has any above 16 bits, since the JSON is ASCII.
+     */
+    private static String withEscapes(String document) {
+        StringBuilder escaped = new StringBuilder(document.length());
+        document.codePoints().forEach(next -> {
+            if (next != '\n' && Names.isControl(next)) {
+                escaped.append((Character.isBmpCodePoint(next) ? "\\u%04x" : "\\U%08x").formatted(next));
+            } else {
+                escaped.appendCodePoint(next);
+            }
+        });
+        return escaped.toString();
     }
 }

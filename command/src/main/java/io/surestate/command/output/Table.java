@@ -1,10 +1,11 @@
 package io.surestate.command.output;
 
+import io.surestate.api.Names;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Renders rows as aligned columns. Not thread-safe. */
+/** Renders rows as aligned columns. A row is one line, whatever its cells hold. Not thread-safe. */
 public final class Table {
     private static final int GAP = 2;
 
@@ -58,30 +59,18 @@ public final class Table {
 
     private static String[] texts(Object[] cells) {
         String[] texts = new String[cells.length];
-        Arrays.setAll(texts, i -> cells[i].toString().isEmpty() ? "-" : cells[i].toString());
+        Arrays.setAll(texts, i -> cells[i].toString().isEmpty() ? "-" : Names.printable(cells[i].toString()));
         return texts;
     }
 
-    /** A cell of several lines continues in its column, on rows of their own. */
     private void add(String[] cells) {
         if (widths.length < cells.length) {
             widths = Arrays.copyOf(widths, cells.length);
         }
-        int first = rows.size();
         for (int column = 0; column < cells.length; column++) {
-            String[] lines = cells[column].indexOf('\n') < 0
-                    ? new String[] {cells[column]}
-                    : cells[column].lines().toArray(String[]::new);
-            for (int i = 0; i < lines.length; i++) {
-                if (first + i == rows.size()) {
-                    String[] blank = new String[cells.length];
-                    Arrays.fill(blank, "");
-                    rows.add(blank);
-                }
-                rows.get(first + i)[column] = lines[i];
-                widths[column] = Math.max(widths[column], lines[i].length());
-            }
+            widths[column] = Math.max(widths[column], cells[column].length());
         }
+        rows.add(cells);
     }
 
     private String aligned(String[] cells) {

@@ -14,8 +14,8 @@ class TableTest {
     }
 
     @Test
-    void aCellOfSeveralLinesStaysInItsColumn() {
-        assertThat(new Table().row("a", "one\r\ntwo", "z").toString()).isEqualTo("a  one  z\n   two\n");
+    void aCellCannotBeginAnotherRow() {
+        assertThat(new Table().row("a", "one\r\ntwo", "z").toString()).isEqualTo("a  one\\u{d}\\u{a}two  z\n");
     }
 
     @Test

@@ -213,7 +213,7 @@ public final class DataSetCache {
             }
             list();
         } catch (IOException failed) {
-            LOG.warn("Cache of data sets not cleaned: {}", Names.printable(failed.toString()));
+            LOG.warn("Cache of data sets not cleaned: {}", failed.toString());
         }
     }
 

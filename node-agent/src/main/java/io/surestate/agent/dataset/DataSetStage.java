@@ -11,7 +11,6 @@ import io.surestate.agent.stage.Preparation;
 import io.surestate.agent.stage.RecoveredTask;
 import io.surestate.agent.stage.Release;
 import io.surestate.agent.stage.TaskStage;
-import io.surestate.api.Names;
 import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.DesiredTask;
@@ -129,7 +128,7 @@ public final class DataSetStage implements TaskStage {
 
     private static Preparation failed(DesiredTask task, String prefix, CompletableFuture<?> work) {
         String reason = prefix + Futures.resultNow(work.handle((none, failure) -> ExplainedException.explain(failure)));
-        LOG.warn("Data set failed: allocation={} {}", task.getAllocation().getId(), Names.printable(reason));
+        LOG.warn("Data set failed: allocation={} {}", task.getAllocation().getId(), reason);
         return new Preparation.Failed(TaskStates.cut(reason));
     }
 

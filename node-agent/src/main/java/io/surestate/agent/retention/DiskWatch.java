@@ -1,7 +1,6 @@
 package io.surestate.agent.retention;
 
 import io.surestate.agent.proc.ProcessId;
-import io.surestate.api.Names;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +102,7 @@ public record DiskWatch(Eviction eviction) implements Runnable {
         try {
             eviction.run(reserve);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("No room made on {}: {}", eviction.meter().disk(), Names.printable(e.toString()));
+            LOG.warn("No room made on {}: {}", eviction.meter().disk(), e.toString());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }

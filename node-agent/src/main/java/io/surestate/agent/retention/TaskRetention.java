@@ -2,7 +2,6 @@ package io.surestate.agent.retention;
 
 import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.agent.launch.TaskDirectory;
-import io.surestate.api.Names;
 import io.surestate.api.v1.DeletedData;
 import io.surestate.api.v1.DeletionCause;
 import java.io.IOException;
@@ -167,7 +166,7 @@ public final class TaskRetention {
         try {
             action.apply(directory);
         } catch (IOException e) {
-            LOG.warn("Cleanup of task directory {} failed: {}", directory.path(), Names.printable(e.toString()));
+            LOG.warn("Cleanup of task directory {} failed: {}", directory.path(), e.toString());
         }
     }
 

@@ -300,7 +300,6 @@ class BatchRepairTest {
                         "one of its nodes",
                         maintenance -> maintenance.addNodes("b0").addSkip("b1")),
                 refusal("maxUnavailable: -1", maintenance -> maintenance.setMaxUnavailable(-1)),
-                refusal("control character", maintenance -> maintenance.setReason("a\nb")),
                 refusal("changed", maintenance -> maintenance.setName("update").addNodes("b0")));
     }
 

@@ -34,8 +34,7 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 .ifPresent(name -> {
                     throw CliException.refused(
                                     "INVALID_ARGUMENT: " + Names.message("--partition", name, "one that sinfo lists"))
-                            .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?")
-                                    + ": Invalid partition name specified");
+                            .inSlurm("invalid partition specified: " + name + ": Invalid partition name specified");
                 });
         if (named.contains("all") && !classes.containsKey("all")) {
             named = List.of();

@@ -127,11 +127,13 @@ final class Sacct extends SlurmCommand {
                         .find(id)
                         .ifPresentOrElse(
                                 found -> {
-                                    context.out().println("Batch Script for " + id + "\n" + "-".repeat(RULE_CHARS));
-                                    context.out()
-                                            .println(JobInspection.script(found.getJob())
-                                                    .orElse("NONE")
-                                                    .stripTrailing());
+                                    context.out().println("Batch Script for " + id);
+                                    context.out().println("-".repeat(RULE_CHARS));
+                                    JobInspection.printScript(
+                                            context,
+                                            JobInspection.script(found.getJob())
+                                                            .orElse("NONE")
+                                                            .stripTrailing() + "\n");
                                 },
                                 () -> context.err().println("sacct: warning: no job " + Names.shown(id)));
             }

@@ -7,6 +7,7 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Submitter;
+import io.surestate.command.output.Verbatim;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.batch.Components;
 import io.surestate.slurm.batch.SbatchOptions;
@@ -78,7 +79,7 @@ final class Salloc extends SlurmCommand {
                 }
                 log.info("Granted job allocation " + JobNumbers.of(job.getUid()));
                 if (options.has(JobOption.BELL) && !options.has(JobOption.NO_BELL) && context.interactive()) {
-                    context.out().print('\007');
+                    Verbatim.print(context.out(), "\007");
                     context.out().flush();
                 }
                 if (detached) {

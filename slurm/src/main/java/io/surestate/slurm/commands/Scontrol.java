@@ -325,7 +325,7 @@ final class Scontrol extends SlurmCommand {
             context.out().println("No licenses configured in Slurm.");
         } else {
             licenses.forEach(license -> context.out()
-                    .println(String.join(options.has(ScontrolOption.ONELINER) ? " " : "\n    ", license.lines())));
+                    .print(String.join(options.has(ScontrolOption.ONELINER) ? " " : "\n    ", license.lines()) + "\n"));
         }
     }
 
@@ -370,10 +370,11 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void print(Stream<String> lines, SlurmOptions options) {
+        List<String> escaped = lines.map(Names::printable).toList();
         context.out()
-                .println(
+                .print(
                         options.has(ScontrolOption.ONELINER)
-                                ? String.join(" ", lines.toList())
-                                : String.join("\n   ", lines.toList()) + "\n");
+                                ? String.join(" ", escaped) + "\n"
+                                : String.join("\n   ", escaped) + "\n\n");
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.slurm.commands;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
@@ -59,8 +60,7 @@ final class Seff extends SlurmCommand {
         List<String> lines = new ArrayList<>(List.of(
                 "Job ID: " + record.id(),
                 "Cluster: " + record.cluster().clusterName(),
-                "User/Group: " + record.user().replaceAll("\\p{Cc}", "?") + "/"
-                        + record.job().getTenant(),
+                "User/Group: " + record.user() + "/" + record.job().getTenant(),
                 "State: " + record.state()
                         + (record.state().isFinal()
                                 ? " (exit code " + record.exitCode().replace(":0", "") + ")"
@@ -85,7 +85,7 @@ final class Seff extends SlurmCommand {
         if (held.gpus() > 0) {
             lines.addAll(gpus(TresUsage.of(record, job.tasks()), held.gpus()));
         }
-        return String.join("\n", lines) + "\n";
+        return lines.stream().map(Names::printable).collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** The efficiency is that of the time in which the use of the GPUs was known. */

@@ -73,10 +73,10 @@ abstract class SlurmCommand implements Callable<Integer> {
         } catch (UsageRequested request) {
             String name = getClass().getSimpleName().toLowerCase(Locale.ROOT);
             context.out()
-                    .println(
-                            request.asksForHelp()
+                    .print((request.asksForHelp()
                                     ? SlurmHelp.help(name, description(), List.of(about().footer()), request.options())
-                                    : SlurmHelp.usage(name, request.options()));
+                                    : SlurmHelp.usage(name, request.options()))
+                            + "\n");
             return ExitCode.DONE;
         }
     }

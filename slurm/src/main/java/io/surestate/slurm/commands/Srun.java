@@ -103,7 +103,7 @@ final class Srun extends SlurmCommand {
             return ExitCode.DONE;
         }
         if (options.get(JobOption.MPI).equals(Optional.of("list"))) {
-            context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
+            context.out().print("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix\n");
             return ExitCode.DONE;
         }
         if (options.components().stream()

@@ -1,6 +1,7 @@
 package io.surestate.slurm.control;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
 import io.surestate.command.CliContext;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.format.Prompt;
@@ -80,7 +81,7 @@ public final class CancelDialog {
         String question = verb + " job_id=" + id(row) + " name=" + ClusterQueries.nameOf(row.job()) + " partition="
                 + JobColumns.partition(row);
         boolean confirmed =
-                prompt.map(user -> user.confirms(printable(question))).orElse(true);
+                prompt.map(user -> user.confirms(Names.printable(question))).orElse(true);
         if (confirmed && options.has(ScancelOption.VERBOSE)) {
             say(action + id(row));
         }
@@ -99,11 +100,7 @@ public final class CancelDialog {
 
     private void say(String text) {
         if (!options.has(ScancelOption.QUIET)) {
-            context.err().println("scancel: " + printable(text));
+            context.err().println("scancel: " + text);
         }
-    }
-
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
     }
 }

@@ -6,9 +6,11 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.command.FileStatus;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.command.output.Verbatim;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.batch.SbatchJob;
 import io.surestate.slurm.format.SlurmText;
@@ -16,6 +18,7 @@ import io.surestate.slurm.job.JobRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,7 +75,7 @@ public record JobInspection(CliContext context, Connection connection) {
                             + Names.message("job", id, "a job of sbatch without an image, whose script you may read")));
         }
         if (file.equals("-")) {
-            context.out().print(script);
+            printScript(context, script);
             return;
         }
         try {
@@ -92,5 +95,17 @@ public record JobInspection(CliContext context, Connection connection) {
 
     private static Job find(ClusterQueries cluster, String id) {
         return cluster.jobs().find(id).orElseThrow(() -> cluster.unknownJob(id)).getJob();
+    }
+
+    /** A script is escaped for a terminal, and stays as it is for a file or a program. */
+    public static void printScript(CliContext context, String script) {
+        if (context.caller()
+                .status(Path.of("/proc/self/fd/1"))
+                .filter(FileStatus::isCharacterDevice)
+                .isPresent()) {
+            context.out().print(script);
+        } else {
+            Verbatim.print(context.out(), script);
+        }
     }
 }

@@ -102,8 +102,7 @@ public final class LocalProcesses {
     }
 
     private static String line(String pid, String job, String step, String local, String global) {
-        return String.format(Locale.ROOT, "%-8s %-8s %-8s %-7s %s", pid, job, step, local, global)
-                .replaceAll("\\p{Cc}", "?");
+        return String.format(Locale.ROOT, "%-8s %-8s %-8s %-7s %s", pid, job, step, local, global);
     }
 
     private Map<String, String> variables(long pid) {

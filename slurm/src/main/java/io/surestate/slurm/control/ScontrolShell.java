@@ -42,10 +42,10 @@ public final class ScontrolShell {
             try {
                 command.accept(last);
             } catch (CliException failed) {
-                context.err().println(failed.getMessage());
+                context.err().print(failed.getMessage() + "\n");
                 code = failed.exitCode();
             } catch (SurestateException failed) {
-                context.err().println(failed.getMessage());
+                context.err().print(failed.getMessage() + "\n");
                 code = ExitCode.REFUSED;
             }
         }

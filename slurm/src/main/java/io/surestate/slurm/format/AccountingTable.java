@@ -1,6 +1,7 @@
 package io.surestate.slurm.format;
 
 import io.surestate.command.input.Values;
+import io.surestate.command.output.Verbatim;
 import io.surestate.slurm.options.SacctOption;
 import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
@@ -35,7 +36,7 @@ public final class AccountingTable<T> {
 
     public void print(List<T> rows, PrintStream out) {
         if (!options.has(SharedOption.NOHEADER)) {
-            out.println(line(field -> field.column().name()));
+            Verbatim.print(out, line(field -> field.column().name()) + "\n");
             if (!isParsable()) {
                 out.println(line(field -> "-".repeat(Math.abs(field.width()))));
             }
@@ -45,7 +46,7 @@ public final class AccountingTable<T> {
 
     /** Prints further rows, without the heading. */
     public void printRows(List<T> rows, PrintStream out) {
-        rows.forEach(row -> out.println(line(field -> field.column().text(row))));
+        rows.forEach(row -> Verbatim.print(out, line(field -> field.column().text(row)) + "\n"));
     }
 
     private boolean isParsable() {

@@ -1,6 +1,7 @@
 package io.surestate.slurm.format;
 
 import com.google.common.base.CharMatcher;
+import io.surestate.api.Names;
 import io.surestate.command.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,9 +28,9 @@ public final class Columns<T> {
      * @param width is the width in sacct's table, and is negative for a left-aligned field
      */
     public record Column<T>(String name, String heading, int width, Function<T, Object> value) {
-        /** Control characters in names and comments must not reach other users' terminals. */
+        /** Values are escaped here, because a caller's format may have control characters of its own, such as colours. */
         public String text(T row) {
-            return CharMatcher.javaIsoControl().replaceFrom(String.valueOf(value.apply(row)), '?');
+            return Names.printable(String.valueOf(value.apply(row)));
         }
 
         /** Returns the value for JSON, which escapes control characters itself, and has an empty text for none. */

@@ -1,5 +1,6 @@
 package io.surestate.slurm.format;
 
+import io.surestate.command.output.Verbatim;
 import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import java.io.PrintStream;
@@ -75,9 +76,9 @@ public final class RowFormat<T> {
 
     public void print(List<T> rows, boolean header, PrintStream out) {
         if (header) {
-            out.println(join(Columns.Column::heading));
+            Verbatim.print(out, join(Columns.Column::heading) + "\n");
         }
-        rows.forEach(row -> out.println(line(row)));
+        rows.forEach(row -> Verbatim.print(out, line(row) + "\n"));
     }
 
     /** Returns the line of one row, without its end. */

@@ -1,7 +1,12 @@
 package io.surestate.slurm.format;
 
+import org.jspecify.annotations.Nullable;
+import com.google.common.base.Ascii;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.surestate.command.output.Verbatim;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
@@ -23,9 +29,10 @@ import java.util.stream.Stream;
 public final class SlurmJson {
     private static final ObjectMapper MAPPER = new ObjectMapper().disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE);
 
-    /** Slurm has no space before a colon. */
+    /** Slurm has no space before a colon. In ASCII, no control character of a user reaches a terminal. */
     private static final ObjectWriter WRITER = MAPPER.writer(new DefaultPrettyPrinter(
-            Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)));
+                    Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)))
+            .with(JsonWriteFeature.ESCAPE_NON_ASCII).with(new DeleteEscape());
 
     private final ObjectNode root = MAPPER.createObjectNode();
 
@@ -59,7 +66,8 @@ public final class SlurmJson {
     /** Prints this object as the whole document. */
     public void print(String command, String cluster, PrintStream out) {
         try {
-            out.println(WRITER.writeValueAsString(root.deepCopy().setAll(trailer(command, cluster).root)));
+            Verbatim.print(
+                    out, WRITER.writeValueAsString(root.deepCopy().setAll(trailer(command, cluster).root)) + "\n");
         } catch (JsonProcessingException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -121,5 +129,26 @@ public final class SlurmJson {
 
     private static String key(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** DEL is the one control character of ASCII that JSON need not escape. */
+    private static final class DeleteEscape extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+
+        private final int[] codes = standardAsciiEscapesForJSON();
+
+        DeleteEscape() {
+            codes[Ascii.DEL] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return codes;
+        }
+
+        @Override
+        public @Nullable SerializableString getEscapeSequence(int character) {
+            return null;
+        }
     }
 }

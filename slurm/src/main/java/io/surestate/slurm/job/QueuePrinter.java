@@ -4,9 +4,9 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.command.job.JobLookup;
+import io.surestate.command.output.Verbatim;
 import io.surestate.slurm.format.RowFormat;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -101,7 +101,7 @@ public final class QueuePrinter {
                 }
             }
         }
-        out.writeBytes(text.toString().getBytes(StandardCharsets.UTF_8));
+        Verbatim.print(out, text.toString());
         lines.clear();
     }
 }

@@ -32,7 +32,7 @@ final class FindingList {
         return groups(findings.stream().filter(one -> one.affectsJobs() == affectingJobs), Finding::reason)
                 .flatMap(same -> Stream.concat(
                         lines.apply(same), Stream.of("    " + same.get(0).reason())))
-                .map(line -> line.replaceAll("\\p{Cc}", "?") + "\n")
+                .map(line -> line + "\n")
                 .collect(Collectors.joining(
                         "", affectingJobs ? "Not carried over, or not exactly:\n" : "Not needed:\n", ""));
     }

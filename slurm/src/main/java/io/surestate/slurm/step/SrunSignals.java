@@ -75,7 +75,7 @@ public final class SrunSignals {
 
     private void interrupt() {
         Reaction reaction = Reaction.to(isRepeated(), options, step, "");
-        context.err().println(reaction.message());
+        context.err().print(reaction.message() + "\n");
         if (reaction.ends()) {
             aborted = true;
         }

@@ -51,9 +51,6 @@ public final class MaintenanceKind extends ResourceKind<Maintenance> {
         require(Ranges.problem("level (characters)", given.getLevel().length(), 0, ApiLimits.NAME_CHARS_MAX));
         require(Ranges.problem(
                 "reason (characters)", given.getReason().length(), 0, MaintenanceLimits.REASON_CHARS_MAX));
-        if (given.getReason().chars().anyMatch(Character::isISOControl)) {
-            throw new InvalidResourceException("reason: has a control character (expected: one line of text)");
-        }
         if (given.getDeadlineMillis() < 0 || given.getDeadlineMillis() > DEADLINE_MILLIS_MAX) {
             throw new InvalidResourceException("deadline: " + Instant.ofEpochMilli(given.getDeadlineMillis())
                     + " (expected: a time in the years 1970 to 9998)");

@@ -1,11 +1,11 @@
 package io.surestate.statemachine.resource;
 
-import io.surestate.api.v1.Role;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
@@ -32,7 +32,8 @@ public final class TokenKind extends ResourceKind<Token> {
                         "sha256: invalid (expected: the hash of the token, as 64 lowercase hex digits)");
             }
             Role role = Roles.orDefault(token.getRole());
-            require(Roles.clientProblem(token.getName(), role, token.getTenant()).map(Tokens::redact));
+            require(Roles.clientProblem(token.getName(), role, token.getTenant())
+                    .map(Tokens::redact));
             admitted.setRole(role);
             id = Tokens.id(token.getSha256());
         }

@@ -130,7 +130,9 @@ class HttpLimitsTest {
         Http.Reply markup = http.post("/v1/jobs", "{'name': '<script>\\u001b[2J', 'command': 'x'}");
         assertThat(markup.problem(400)).contains("name: ");
         assertThat(markup.body()).doesNotContain("\033");
-        assertThat(http.post("/v1/jobs", "{'name': 'a', 'command': 'x', 'labels': {'k': '\\u001b[2J'}}")
+        assertThat(http.post(
+                                "/v1/jobs",
+                                "{'name': 'a', 'command': 'x', 'labels': {'k': '%s'}}".formatted("v".repeat(254)))
                         .problem(400))
                 .contains("labels.k");
         assertThat(http.send("PUT", "/v1/jobs", new byte[0]).problem(405)).contains("POST, GET");

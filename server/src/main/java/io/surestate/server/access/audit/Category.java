@@ -33,8 +33,18 @@ enum Category {
             case RESOURCES ->
                 Optional.of(role == Role.ROLE_USER || role == Role.ROLE_MEMBER ? WORKLOAD : ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
-            case STATUS, HEALTH, METRICS, IDENTITY, READ, ENDPOINTS, OWN_REQUESTS, SCHEDULERS, DISCOVERY, PEER, REGION, NONE ->
-                Optional.empty();
+            case STATUS,
+                    HEALTH,
+                    METRICS,
+                    IDENTITY,
+                    READ,
+                    ENDPOINTS,
+                    OWN_REQUESTS,
+                    SCHEDULERS,
+                    DISCOVERY,
+                    PEER,
+                    REGION,
+                    NONE -> Optional.empty();
         };
     }
 }

@@ -1,6 +1,5 @@
 package io.surestate.server.access.auth;
 
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
@@ -29,6 +28,7 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package io.surestate.server.subsystem.diagnostics;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import io.surestate.daemon.LogLayout;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -15,11 +15,15 @@ final class RecentLog extends AppenderBase<ILoggingEvent> {
     private static final int EVENT_CHARS_MAX = 16 << 10;
 
     private final Deque<String> events = new ArrayDeque<>();
+    private final LogLayout layout = new LogLayout();
     private int chars;
 
     void attach() {
         root().ifPresent(root -> {
             setContext(root.getLoggerContext());
+            layout.setContext(getContext());
+            layout.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %level %logger %msg%n");
+            layout.start();
             start();
             root.addAppender(this);
         });
@@ -38,11 +42,7 @@ final class RecentLog extends AppenderBase<ILoggingEvent> {
     /** Logback holds this object's lock. */
     @Override
     protected void append(ILoggingEvent event) {
-        String text = event.getInstant() + " " + event.getLevel() + " " + event.getLoggerName() + " "
-                + event.getFormattedMessage()
-                + (event.getThrowableProxy() == null
-                        ? ""
-                        : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        String text = layout.doLayout(event).stripTrailing();
         events.add(text.substring(0, Math.min(text.length(), EVENT_CHARS_MAX)) + "\n");
         chars += events.getLast().length();
         while (chars > CHARS_MAX) {

@@ -25,23 +25,17 @@ final class DataSetAdmission {
                 throw Problems.invalid(Names.message(at + ".name", dataSet.getName(), "each name once"));
             }
             JobAdmission.absolutePath(at + ".path", dataSet.getPath());
-            if (!Names.printable(dataSet.getPath()).equals(dataSet.getPath())) {
-                throw Problems.invalid(Names.message(at + ".path", dataSet.getPath(), "printable characters"));
-            }
             String path = TaskPaths.normalize(dataSet.getPath());
             if (path.length() <= 1) {
                 throw Problems.invalid(Names.message(
                         at + ".path", dataSet.getPath(), "the absolute path of a directory or file below /"));
             }
             String version = dataSet.getVersion();
-            if (version.isBlank()
-                    || version.chars().anyMatch(Character::isISOControl)
-                    || version.length() > StagingLimits.VERSION_CHARS_MAX) {
+            if (version.isBlank() || version.length() > StagingLimits.VERSION_CHARS_MAX) {
                 throw Problems.invalid(Names.message(
                         at + ".version",
                         version,
-                        "1 to " + StagingLimits.VERSION_CHARS_MAX
-                                + " printable characters that change whenever the files do"));
+                        "1 to " + StagingLimits.VERSION_CHARS_MAX + " characters that change whenever the files do"));
             }
             group.setDataSets(index, dataSet.toBuilder().setPath(path));
         }

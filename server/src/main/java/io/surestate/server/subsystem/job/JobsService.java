@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.JobGates;
-import io.surestate.api.Names;
 import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
@@ -284,10 +283,6 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     public void setPendingReason(SetPendingReasonRequest request, StreamObserver<UpdateJobResponse> caller) {
         Replies.mutation(request, caller, () -> {
             Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX);
-            if (request.getReason().chars().anyMatch(Character::isISOControl)) {
-                throw Problems.invalid(
-                        Names.message("reason", request.getReason(), "one line of printable characters"));
-            }
             return update(
                     JobsGrpc.getSetPendingReasonMethod(),
                     request,

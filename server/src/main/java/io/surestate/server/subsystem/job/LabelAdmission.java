@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 /** Validates labels and a job's annotations, and sorts them by key. */
 public final class LabelAdmission {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,252}");
-    private static final Pattern LABEL_VALUE = Pattern.compile("[^\\p{Cc}\\p{Cf}\\p{Cs}]{0,253}");
+    private static final int VALUE_CHARS_MAX = 253;
 
     private LabelAdmission() {}
 
     public static Collection<Label> labels(List<Label> requested) {
         Collection<Label> sorted = sorted("labels", requested);
         for (Label label : sorted) {
-            if (!LABEL_VALUE.matcher(label.getValue()).matches()) {
+            if (label.getValue().codePoints().count() > VALUE_CHARS_MAX) {
                 throw Problems.invalid(Names.message(
-                        "labels." + label.getKey(), label.getValue(), "at most 253 printable characters"));
+                        "labels." + label.getKey(), label.getValue(), "at most " + VALUE_CHARS_MAX + " characters"));
             }
         }
         return sorted;

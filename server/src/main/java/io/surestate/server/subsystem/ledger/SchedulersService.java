@@ -83,8 +83,8 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
             Problems.require(Names.subdomainProblem("scheduler", request.getScheduler()));
             String holder = request.getHolder();
             Problems.length("holder", holder, ApiLimits.NAME_CHARS_MAX);
-            if (holder.isEmpty() || holder.chars().anyMatch(Character::isISOControl)) {
-                throw Problems.invalid(Names.message("holder", holder, "a name of printable characters"));
+            if (holder.isEmpty()) {
+                throw Problems.invalid(Names.message("holder", holder, "a name"));
             }
             Identity identity = Callers.current();
             return api.leader().leading()

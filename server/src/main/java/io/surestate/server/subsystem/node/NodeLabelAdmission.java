@@ -16,7 +16,7 @@ final class NodeLabelAdmission {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,62}");
 
     /** In a node selector, a bar separates alternatives. */
-    private static final Pattern VALUE = Pattern.compile("[^|\\p{Cc}\\p{Cf}\\p{Cs}]{0,253}");
+    private static final Pattern VALUE = Pattern.compile("[^|]{0,253}");
 
     private NodeLabelAdmission() {}
 
@@ -40,7 +40,7 @@ final class NodeLabelAdmission {
             }
             if (!VALUE.matcher(label.getValue()).matches()) {
                 throw Problems.invalid(Names.message(
-                        "label " + label.getKey(), label.getValue(), "at most 253 printable characters, without |"));
+                        "label " + label.getKey(), label.getValue(), "at most 253 characters, without |"));
             }
         }
         return LabelNode.newBuilder()

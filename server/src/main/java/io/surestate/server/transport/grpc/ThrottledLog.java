@@ -29,7 +29,7 @@ public final class ThrottledLog implements Consumer<String> {
             logged.clear();
         }
         if (logged.size() < LINES_PER_MINUTE_MAX && logged.add(line)) {
-            log.accept(line.replaceAll("\\p{C}", "?"));
+            log.accept(line);
         }
     }
 }

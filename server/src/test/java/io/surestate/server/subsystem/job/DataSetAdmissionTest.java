@@ -32,11 +32,9 @@ class DataSetAdmissionTest {
         "first,/m,1,each name once",
         "w,'',1,dataSets.path",
         "w,m,1,dataSets.path",
-        "w,/m\033[2J,1,printable",
         "w,//.,1,dataSets.path",
         "w,/m/../n,1,dataSets.path",
-        "w,/m,' ',dataSets.version",
-        "w,/m,'v\t1',dataSets.version"
+        "w,/m,' ',dataSets.version"
     })
     void refusesABadDataSet(String name, String path, String version, String problem) {
         assertThatThrownBy(() -> admitted(job(name, path, version))).hasMessageContaining(problem);
