@@ -334,7 +334,7 @@ spec:
                   x-kubernetes-validations:
                     - {rule: self == oldSelf, message: cannot be changed}
                 id: {description: "The first 16 hex digits of sha256.", type: string}
-                role: {description: "Values: ADMIN, OPERATOR, SCHEDULER, USER, VIEWER, AGENT, SERVER, METRICS, MEMBER, LOGIN, PORTAL.", type: string, pattern: '(?i)^(ADMIN|OPERATOR|SCHEDULER|USER|VIEWER|AGENT|SERVER|METRICS|MEMBER|LOGIN|PORTAL)$'}
+                role: {description: "Unspecified in a new token = member. Values: ADMIN, OPERATOR, SCHEDULER, USER, VIEWER, AGENT, SERVER, METRICS, MEMBER, LOGIN, PORTAL, ROUTER.", type: string, pattern: '(?i)^(ADMIN|OPERATOR|SCHEDULER|USER|VIEWER|AGENT|SERVER|METRICS|MEMBER|LOGIN|PORTAL|ROUTER)$'}
                 tenant: {description: "Empty = all tenants.", type: string}
                 expires: {description: "By the wall clock; 0 = never.", type: string}
                 created: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
