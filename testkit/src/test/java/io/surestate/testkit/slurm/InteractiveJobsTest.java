@@ -112,11 +112,12 @@ class InteractiveJobsTest extends TwoNodeSlurm {
                 echo ${open%%:*}
                 curl -s --noproxy '*' --retry 20 --retry-delay 1 --retry-all-errors -o got http://$open/numbers
                 seq 500000 | cmp - got
+                setpriv --reuid 58001 curl -qs --noproxy '*' http://$open || grep -o 'a connection of uid 58001' errors.out
                 curl -s --noproxy '*' http://$closed || grep -o 'port 8889 of the task: Connection refused' errors.out
                 ssctl job cancel $job >&2
                 ssctl job wait $job >&2 || curl -s --noproxy '*' http://$open || wait $forwarder || echo ended
                 """.formatted(name)))
-                .containsExactly("belongs to alice", "127.0.0.1", "port 8889 of the task: Connection refused", "ended");
+                .containsExactly("belongs to alice", "127.0.0.1", "a connection of uid 58001", "port 8889 of the task: Connection refused", "ended");
     }
 
     @Test
