@@ -1,11 +1,9 @@
 package io.surestate.slurm.format;
 
-import org.jspecify.annotations.Nullable;
-import com.google.common.base.Ascii;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -14,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import io.surestate.command.output.Verbatim;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -24,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds one object in the output of {@code --json}, in the conventions of Slurm's data_parser. Not thread-safe. */
 public final class SlurmJson {
@@ -32,7 +32,8 @@ public final class SlurmJson {
     /** Slurm has no space before a colon. In ASCII, no control character of a user reaches a terminal. */
     private static final ObjectWriter WRITER = MAPPER.writer(new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)))
-            .with(JsonWriteFeature.ESCAPE_NON_ASCII).with(new DeleteEscape());
+            .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .with(new DeleteEscape());
 
     private final ObjectNode root = MAPPER.createObjectNode();
 

@@ -117,7 +117,12 @@ class InteractiveJobsTest extends TwoNodeSlurm {
                 ssctl job cancel $job >&2
                 ssctl job wait $job >&2 || curl -s --noproxy '*' http://$open || wait $forwarder || echo ended
                 """.formatted(name)))
-                .containsExactly("belongs to alice", "127.0.0.1", "a connection of uid 58001", "port 8889 of the task: Connection refused", "ended");
+                .containsExactly(
+                        "belongs to alice",
+                        "127.0.0.1",
+                        "a connection of uid 58001",
+                        "port 8889 of the task: Connection refused",
+                        "ended");
     }
 
     @Test
