@@ -25,14 +25,11 @@ final class MemoryChecks {
 
     private MemoryChecks() {}
 
-    /** @param limitBytes the memory that the probe holds; 0 = it has no limit */
+    /** @param limitBytes the memory that the probe holds */
     static List<Comparison> of(TestedNode node, ProbeOutput output, long limitBytes) {
         List<Comparison> all = new ArrayList<>(List.of(locked(node, output), shared(node, output)));
         if (node.image()) {
-            all.add(
-                    limitBytes > 0
-                            ? limit(output, limitBytes)
-                            : new Comparison("memory limit", "no free memory", "not tested", List.of()));
+            all.add(limit(output, limitBytes));
         }
         all.add(numa(node, output));
         pageCache(output).ifPresent(all::add);

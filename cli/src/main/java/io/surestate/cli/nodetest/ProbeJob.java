@@ -22,6 +22,9 @@ final class ProbeJob {
     private static final String SCRIPT = script("probe.sh");
     private static final String HOST_SCRIPT = script("host.sh");
 
+    /** With the default, a probe would wait until its devices' share of the node's cores is free. */
+    private static final long MILLICORES = 100;
+
     /**
      * What all probes of one command have in common.
      *
@@ -51,6 +54,8 @@ final class ProbeJob {
                 .addAllImagePullSecrets(options.pullSecrets())
                 .addAllCommand(List.of("/bin/sh", "-c", script, GROUP, files, String.join("\n", node.libraries())))
                 .getResourcesBuilder()
+                .setCpuMillicores(MILLICORES)
+                .setCpuBurst(true)
                 .setMemoryBytes(node.memoryBytes())
                 .addAllDevices(requests(node.free().subList(0, node.requested())));
         return job.build();

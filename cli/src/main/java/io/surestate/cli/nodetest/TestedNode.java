@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param free the whole devices and partitions that are not withheld, and that no allocation holds which the user can see
  * @param requested how many of them the probe asks for, which is fewer if other tenants hold some
- * @param memoryBytes 0 = too little is free, and the probe runs without a limit
+ * @param memoryBytes 0 = too little is free, and the probe waits for the default
  * @param image whether the probe has one
  */
 record TestedNode(Node node, List<Device> free, int requested, long memoryBytes, boolean image) {

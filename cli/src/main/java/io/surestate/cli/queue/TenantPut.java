@@ -143,7 +143,7 @@ public abstract class TenantPut extends ClusterCommand {
                 "",
                 "Examples:",
                 "  ssctl tenant set vision --weight 2 --max none",
-                "  ssctl tenant set vision --max-pending-jobs 5000 --max-priority 0 --max-time 2d"
+                "  ssctl tenant set vision --max-pending-jobs 5000 --max-priority 10 --max-time 2d"
             })
     public static final class Update extends TenantPut {
         public Update(CliContext context, Connection connection) {

@@ -79,6 +79,11 @@ public record Gres(String name, String type, long count) {
                 all.stream().filter(Gres::isGpu).mapToLong(Gres::count).sum());
     }
 
+    /** Returns whether this is at least one GPU or NPU. */
+    public boolean isAccelerator() {
+        return count > 0 && (isGpu() || KINDS.get(name) == DeviceKind.DEVICE_KIND_NPU);
+    }
+
     public boolean isGpu() {
         return name.equals("gpu");
     }

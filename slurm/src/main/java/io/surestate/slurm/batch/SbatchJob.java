@@ -361,9 +361,9 @@ public final class SbatchJob {
         group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
     }
 
-    /** The servers choose the CPUs of a job that has GPUs and names none, and give it at least one for each task. */
+    /** The servers choose the CPUs of a job that has accelerators and names none, and give it at least one for each task. */
     private boolean leavesOutCpus(NodeShare share) {
-        return Gres.gpus(share.gres()) > 0
+        return share.gres().stream().anyMatch(Gres::isAccelerator)
                 && Stream.of(JobOption.CPUS_PER_TASK, JobOption.CPUS_PER_GPU, JobOption.MINCPUS, JobOption.OVERCOMMIT)
                         .noneMatch(options::has);
     }

@@ -71,6 +71,7 @@ class RemoteJobChangesTest {
         register(westLayout, "west", "east", eastLayout, eastLayout.endpoint(0));
         register(eastLayout, "east", "west", westLayout, link.endpoint());
         apply(west, "tenant: {name: guests, limits: {maxPriority: 5}}");
+        apply(as(eastLayout, "CN=admin,O=admin"), "tenant: {name: research, limits: {maxPriority: 10}}");
     }
 
     private static ClusterLayout layout(String name) {

@@ -365,6 +365,19 @@ class SlurmJobsTest {
     }
 
     @Test
+    void killDoesNotWaitForALongGrace() throws Exception {
+        script("#!/bin/bash\n#SBATCH --stop-grace=2m\ntrap '' TERM\necho $$ >pid; touch up\nwhile :; do sleep 0.1; done\n");
+        String id = run("sbatch --parsable job.sh; until test -e up; do sleep 0.1; done")
+                .get(0);
+
+        assertThat(run("scancel %1$s; scancel -s KILL %1$s; sacct -nXP -j %1$s -o state".formatted(id)))
+                .singleElement()
+                .asString()
+                .startsWith("CANCELLED");
+        run("while kill -0 $(cat pid) 2>/dev/null; do sleep 0.1; done");
+    }
+
+    @Test
     void gpusAreNumberedAsUnderSlurmWhereNvidiaSmiListsThem() throws Exception {
         Path tools = Files.createDirectory(project.resolve("tools"));
         UserShell.script(tools.resolve("nvidia-smi"), "echo GPU-other; echo $CUDA_VISIBLE_DEVICES | tr , '\\n'");

@@ -316,4 +316,19 @@ class LearnedSizesTest {
         old.fail(sized.getName());
         assertThat(old.phase(sized.getName())).isEqualTo("FAILED");
     }
+
+    @Test
+    void aJobThatStatesNoCpuKeepsItsLearnedCoresAfterAFailure() {
+        learn();
+        String job = submit(spec -> {
+            gpu(spec);
+            resources(spec).clearCpuMillicores().addAuto(AutoSize.AUTO_SIZE_CPU).addAuto(AutoSize.AUTO_SIZE_MEMORY);
+        });
+        int cores = claim(job).getCoresCount();
+
+        cluster.report(cluster.tasks(job), report -> report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1));
+
+        assertThat(claim(job).getMemoryBytes()).isEqualTo(32 * GI);
+        assertThat(claim(job).getCoresCount()).isPositive().isEqualTo(cores);
+    }
 }
