@@ -136,7 +136,7 @@ class PlatformAccessTest {
                         .get("/v1/jobs/" + uid + "/tasks/main/0/output", "Surestate-On-Behalf-Of", "bob")
                         .status())
                 .isEqualTo(403);
-        succeed(hub, "--on-behalf-of ann job update anns --priority 1");
+        succeed(hub, "--on-behalf-of ann job update anns --priority -1");
         succeed(hub, "job cancel " + uid);
 
         assertThat(succeed(admin, "job events " + uid)).contains("by portal:hub:ann", "by hub");
