@@ -49,7 +49,7 @@ public final class JobControl {
         this.connection = connection;
     }
 
-    /** @param ownerMayRelease makes an operator's hold an ordinary one, as {@code uhold} does */
+    /** Holds or releases jobs. With {@code ownerMayRelease}, an operator's hold is an ordinary one, as after {@code uhold}. */
     public void hold(List<String> words, boolean held, boolean ownerMayRelease) {
         try (Session session = connection.open()) {
             update(

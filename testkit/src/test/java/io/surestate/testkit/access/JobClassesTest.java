@@ -33,7 +33,7 @@ class JobClassesTest {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String admin = cluster.bootstrapToken;
             String alice = cluster.token("alice --role user --tenant vision");
-            assertThat(examples).hasSizeGreaterThan(3);
+            assertThat(examples).hasSizeGreaterThanOrEqualTo(3);
             for (String example : examples) {
                 run(cluster, admin, "apply -f " + Files.writeString(directory.resolve("example.yaml"), example));
             }

@@ -366,7 +366,8 @@ class SlurmJobsTest {
 
     @Test
     void killDoesNotWaitForALongGrace() throws Exception {
-        script("#!/bin/bash\n#SBATCH --stop-grace=2m\ntrap '' TERM\necho $$ >pid; touch up\nwhile :; do sleep 0.1; done\n");
+        script(
+                "#!/bin/bash\n#SBATCH --stop-grace=2m\ntrap '' TERM\necho $$ >pid; touch up\nwhile :; do sleep 0.1; done\n");
         String id = run("sbatch --parsable job.sh; until test -e up; do sleep 0.1; done")
                 .get(0);
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
-import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.cli.CommandRun;

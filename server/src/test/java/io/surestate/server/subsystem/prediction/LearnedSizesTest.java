@@ -326,7 +326,9 @@ class LearnedSizesTest {
         });
         int cores = claim(job).getCoresCount();
 
-        cluster.report(cluster.tasks(job), report -> report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1));
+        cluster.report(
+                cluster.tasks(job),
+                report -> report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1));
 
         assertThat(claim(job).getMemoryBytes()).isEqualTo(32 * GI);
         assertThat(claim(job).getCoresCount()).isPositive().isEqualTo(cores);
