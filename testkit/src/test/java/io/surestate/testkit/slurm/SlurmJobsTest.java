@@ -367,7 +367,7 @@ class SlurmJobsTest {
     @Test
     void killDoesNotWaitForALongGrace() throws Exception {
         script(
-                "#!/bin/bash\n#SBATCH --stop-grace=2m\ntrap '' TERM\necho $$ >pid; touch up\nwhile :; do sleep 0.1; done\n");
+                "#!/bin/bash\n#SBATCH --stop-grace=2m\ntrap '' TERM\nexec 9>lock; flock 9; touch up\nwhile :; do sleep 0.1; done\n");
         String id = run("sbatch --parsable job.sh; until test -e up; do sleep 0.1; done")
                 .get(0);
 
@@ -375,7 +375,8 @@ class SlurmJobsTest {
                 .singleElement()
                 .asString()
                 .startsWith("CANCELLED");
-        run("while kill -0 $(cat pid) 2>/dev/null; do sleep 0.1; done");
+        // The lock is free once the script is gone.
+        run("flock --timeout 90 lock true");
     }
 
     @Test
