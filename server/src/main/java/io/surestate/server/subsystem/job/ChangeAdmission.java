@@ -35,9 +35,9 @@ final class ChangeAdmission {
 
     /**
      * @param unreviewed whether the cluster has a submit hook that has not seen this update
-     * @param hookSetPriority whether that hook has replaced the priority that the caller asked for
+     * @param hookDecided whether that hook has refused the update, or replaced the priority that the caller asked for
      */
-    static Command update(UpdateJobRequest request, boolean unreviewed, boolean hookSetPriority) {
+    static Command update(UpdateJobRequest request, boolean unreviewed, boolean hookDecided) {
         boolean byOperator = Authorizer.actsAsOperator() && !(request.getHeld() && request.getOwnerMayRelease());
         if (!request.hasTimeLimitMillis() && !request.hasPriority() && !request.hasChanges()) {
             UpdateJob.Builder hold = UpdateJob.newBuilder();
@@ -76,7 +76,7 @@ final class ChangeAdmission {
         }
         return (view, target) -> {
             AmendJob.Builder amend = command.clone().setTenant(target.tenant()).setJob(target.job());
-            if (amend.getPriority() > 0 && !hookSetPriority && target.refusal().isEmpty()) {
+            if (amend.getPriority() > 0 && !hookDecided && target.refusal().isEmpty()) {
                 new JobScope(target.tenant(), false)
                         .find(view, target.job())
                         .filter(job -> amend.getPriority() > job.getSpec().getPriority())

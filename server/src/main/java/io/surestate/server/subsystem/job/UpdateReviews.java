@@ -37,18 +37,18 @@ record UpdateReviews(Optional<SubmitHook> hook, Reads reads, LeaderCalls leader)
      *
      * @param update has the hook's amendments
      * @param unreviewed says that there is a hook, which has not seen the update
-     * @param hookSetPriority says that the hook has amended the priority
+     * @param hookDecided says that the hook has refused the update or amended its priority
      */
     record Verdict(
             UpdateJobRequest update,
             Optional<Refused> refusal,
             List<String> warnings,
             boolean unreviewed,
-            boolean hookSetPriority)
+            boolean hookDecided)
             implements ChangeAdmission.Command {
         @Override
         public Envelope.Builder apply(StateView view, JobTarget target) {
-            return ChangeAdmission.update(update, unreviewed, hookSetPriority).apply(view, target);
+            return ChangeAdmission.update(update, unreviewed, hookDecided).apply(view, target);
         }
     }
 
@@ -169,6 +169,10 @@ record UpdateReviews(Optional<SubmitHook> hook, Reads reads, LeaderCalls leader)
                     + review.job().getName());
         }
         return new Verdict(
-                amended.build(), review.refusal(), warnings, false, amended.getPriority() != update.getPriority());
+                amended.build(),
+                review.refusal(),
+                warnings,
+                false,
+                review.refusal().isPresent() || amended.getPriority() != update.getPriority());
     }
 }
