@@ -149,7 +149,10 @@ final class Mutants {
                         "new work is placed on cordoned nodes",
                         2,
                         List.of(
-                                core("state.NodeEntry", "return ready() && !cordoned() &&", "return ready() &&"),
+                                core(
+                                        "state.NodeEntry",
+                                        "return !cordoned() && canRunTasksAt(level);",
+                                        "return canRunTasksAt(level);"),
                                 core(
                                         "ledger.NodeEligibility",
                                         "if (node.ready() && node.cordoned()) {",

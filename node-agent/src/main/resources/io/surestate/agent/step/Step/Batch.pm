@@ -8,7 +8,7 @@ use Config;
 use File::Path qw(remove_tree);
 use Step::Files qw(by_kind fields_in write_file);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables decode_variables local_time prepare_tmpdir publish scripts_directory state_directory task_directory);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE adopt_variables restore_environment local_time publish scripts_directory state_directory task_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS executable exit_code_of on_path pause signal_of);
 use Step::Protocol qw(ALLOCATION_FILE BATCH_PLAN_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID
@@ -51,8 +51,7 @@ sub describe_components {
 }
 
 sub prepare_environment {
-    decode_variables() if $plan->{decode};
-    prepare_tmpdir();
+    restore_environment() if $plan->{decode};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
     $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), @{ $plan->{ssctl} // [] }) // 'ssctl';

@@ -7,7 +7,7 @@ use strict;
 use warnings;
 use Cwd qw(getcwd);
 use Step::Files qw(fields_in lock_file);
-use Step::Job qw(await decode_variables publish state_directory);
+use Step::Job qw(await restore_environment publish state_directory);
 use Step::Process qw(HUNG_UP exec_failure_code exit_code_of);
 
 # The job waits so long for a client that has not entered yet, and for one whose command is gone.
@@ -33,7 +33,7 @@ sub enter {
     publish('entered');
     my ($directory, $mask, %variables) = fields_in("$state/environment");
     %ENV = (%variables, -t STDIN ? (TERM => $ENV{TERM} // 'dumb') : ());
-    decode_variables();
+    restore_environment();
     chdir $directory;
     umask $mask;
     no warnings 'exec';

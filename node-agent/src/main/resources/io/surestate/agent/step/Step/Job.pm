@@ -8,7 +8,7 @@ use Step::Process qw(POLL_SECONDS pause);
 use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
 our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory task_directory state_directory step_directory log_step stop_grace_seconds
-    publish await adopt_variables local_time decode_variables prepare_tmpdir uptime report fail);
+    publish await adopt_variables local_time restore_environment uptime report fail);
 
 # This file of a step lists its ranks on this node, for Step::Tree. The supervisor empties it when it ends.
 use constant PIDS_FILE => 'pids';
@@ -71,23 +71,17 @@ sub local_time {
     return sprintf '%d-%02d-%02dT%02d:%02d:%02d', $year + 1900, $month + 1, $day, $hour, $minute, $seconds;
 }
 
-# Restores the variables whose names a job cannot store, such as those of exported Bash functions.
-sub decode_variables {
+# Restores the variables whose names a job cannot store, such as those of exported Bash functions. As Slurm does, it also creates
+# the submitter's TMPDIR on this node, or else falls back to /tmp.
+sub restore_environment {
     my $prefix = ENCODED_VARIABLE_PREFIX;
     for my $name (keys %ENV) {
         $ENV{"BASH_FUNC_$1%%"} = delete $ENV{$name} if $name =~ /\ASLURM_BASH_FUNC_(\w+)\z/;
         my ($digits) = $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/ or next;
         $ENV{ pack 'H*', $digits } = delete $ENV{$name};
     }
-    return;
-}
-
-# As Slurm does, this creates the submitter's TMPDIR on this node, or else falls back to /tmp.
-sub prepare_tmpdir {
-    my $directory = $ENV{TMPDIR} // return;
-    mkdir $directory, 0700;
-    return if -d $directory && -w _;
-    warn "slurmstepd: error: Unable to create TMPDIR [$directory]: $!\nslurmstepd: error: Setting TMPDIR to /tmp\n";
+    return if !defined $ENV{TMPDIR} || mkdir($ENV{TMPDIR}, 0700) || (-d $ENV{TMPDIR} && -w _);
+    warn "slurmstepd: error: Unable to create TMPDIR [$ENV{TMPDIR}]: $!\nslurmstepd: error: Setting TMPDIR to /tmp\n";
     $ENV{TMPDIR} = '/tmp';
     return;
 }

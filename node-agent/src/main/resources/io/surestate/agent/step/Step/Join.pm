@@ -6,7 +6,7 @@ package Step::Join;
 use strict;
 use warnings;
 use Step::Files qw(by_kind fields_in read_fields);
-use Step::Job qw(adopt_variables await decode_variables fail publish report scripts_directory state_directory);
+use Step::Job qw(adopt_variables await restore_environment fail publish report scripts_directory state_directory);
 use Step::Process qw(TERMINATED exit_code_of);
 use Step::Protocol qw(VARIABLES_FILE);
 
@@ -25,7 +25,7 @@ sub prepare {
 sub adopt {
     my ($fields) = @_;
     adopt_variables($fields);
-    decode_variables();
+    restore_environment();
     umask oct for @{ $fields->{umask} // [] };
     for my $folder (@{ $fields->{folder} // [] }) {
         chdir $folder or report('warning', "couldn't chdir to $folder: $!: staying in the job's directory");

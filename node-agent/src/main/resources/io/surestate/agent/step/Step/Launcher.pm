@@ -5,7 +5,7 @@ use warnings;
 use Fcntl qw(F_SETFD);
 use Step::Files qw(by_kind fields_in);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(decode_variables fail prepare_tmpdir scripts_directory task_directory);
+use Step::Job qw(restore_environment fail scripts_directory task_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(exec_failure exec_failure_code reset_signals);
 use Step::Protocol qw(INPUT_FILE PLAN_FILE STEP_FIELDS_FILE);
@@ -96,8 +96,7 @@ sub set_environment {
     %ENV = (%given, %own, SURESTATE_SCRIPTS => $scripts, SURESTATE_STEP_KEY => $self->{directory}->id, SLURM_TASK_PID => $$);
     $ENV{SURESTATE_STEP} = $ENV{SURESTATE_STEP_KEY};
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}:$scripts:" . parent_of($scripts) if index($ENV{PATH} //= '/usr/bin:/bin', "$scripts/slurm") < 0;
-    decode_variables();
-    prepare_tmpdir();
+    restore_environment();
     $ENV{SLURM_STEP_GPUS} = $ENV{SLURM_JOB_GPUS} if defined $ENV{SLURM_JOB_GPUS};
     for my $name ($rank->{gpu} ? grep { /$DEVICES|\ASLURM_STEP_GPUS\z/ } keys %ENV : ()) {
         $ENV{$name} = join ',', grep { defined } (split /,/, $ENV{$name})[ @{ $rank->{gpu} } ];

@@ -18,7 +18,6 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -97,19 +96,21 @@ public final class JobSeals {
 
     /** Returns the whole spec, in which a group is withheld if this server lacks its key. */
     public JobSpec open(JobSpec stored) {
-        AtomicReference<String> reason =
-                new AtomicReference<>(stored.getClassification().getReason());
-        JobSpec spec = PrivateParts.withGroups(
-                stored,
-                group -> !group.hasSealed()
-                        ? group
-                        : decrypt(group)
-                                .map(parts -> {
-                                    reason.set(parts.getClassification().getReason());
-                                    return PrivateParts.joined(group, parts.getGroups(0));
-                                })
-                                .orElseGet(() -> PrivateParts.withheld(group)));
-        return PrivateParts.withReason(spec, reason.get());
+        JobSpec spec = stored;
+        for (int i = 0; i < stored.getGroupsCount(); i++) {
+            spec = stored.getGroups(i).hasSealed() ? open(spec, i) : spec;
+        }
+        return spec;
+    }
+
+    private JobSpec open(JobSpec spec, int position) {
+        TaskGroup group = spec.getGroups(position);
+        Optional<JobSpec> parts = decrypt(group);
+        TaskGroup shown = parts.map(found -> PrivateParts.joined(group, found.getGroups(0)))
+                .orElseGet(() -> PrivateParts.withheld(group));
+        return PrivateParts.withReason(
+                spec.toBuilder().setGroups(position, shown).build(),
+                parts.map(found -> found.getClassification().getReason()).orElse(""));
     }
 
     private Optional<JobSpec> decrypt(TaskGroup stored) {

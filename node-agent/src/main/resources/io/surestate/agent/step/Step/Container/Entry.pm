@@ -132,11 +132,6 @@ sub set_rank_variables {
         local_tasks => $local_tasks, $tasks % $nodes ? () : (even_tasks => $local_tasks), $tasks > $nodes ? (shares_nodes => 1) : ());
 }
 
-sub is_usable {
-    my ($directory) = @_;
-    return defined $directory && -d $directory && -w _;
-}
-
 # The image's variables replace the step's, except those that --container-env names.
 sub set_image_variables {
     my ($self) = @_;
@@ -161,8 +156,9 @@ sub set_image_variables {
 
 sub set_usable_directories {
     my ($self) = @_;
-    $ENV{HOME} = task_directory() if !$self->{keeps_home} && !is_usable($ENV{HOME});
-    delete $ENV{TMPDIR} if !is_usable($ENV{TMPDIR});
+    my %usable = map { $_ => 1 } grep { defined $ENV{$_} && -d $ENV{$_} && -w _ } qw(HOME TMPDIR);
+    $ENV{HOME} = task_directory() if !$self->{keeps_home} && !$usable{HOME};
+    delete $ENV{TMPDIR} if !$usable{TMPDIR};
     return;
 }
 
