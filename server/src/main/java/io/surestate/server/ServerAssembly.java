@@ -156,8 +156,8 @@ public final class ServerAssembly implements AutoCloseable {
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
 
-        SecretSubsystem secrets =
-                new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile()));
+        SecretSubsystem secrets = new SecretSubsystem(
+                server, core.agents(), Optional.ofNullable(config.secretKeyFile()), config.auth() != null);
         core.scheduling().setMissingKey(secrets.seals()::missingKey);
         JobSubmissions submissions =
                 new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit, secrets.seals());
@@ -219,7 +219,11 @@ public final class ServerAssembly implements AutoCloseable {
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
                 new RequestSubsystem(server, core.commit(), memory, core.applyLoop()::published),
-                new ClusterSubsystem(server, replication.replica(divergence::reported), staging.uploads()::syncOn),
+                new ClusterSubsystem(
+                        server,
+                        replication.replica(divergence::reported),
+                        staging.uploads()::syncOn,
+                        secrets.seals()::refusalAt),
                 new BackupSubsystem(
                         server, config.backup(), config.dataDir(), replication.backupWriter(staging.uploads())),
                 new DivergenceSubsystem(server, divergence),

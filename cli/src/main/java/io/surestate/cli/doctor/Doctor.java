@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Checks a cluster ({@code ssctl doctor}). */
 @Command(
         description =
-                "Check the cluster's quorum, versions, clocks, certificates, disks, backups, scheduler, the nodes that jobs fail on and who can raise a priority, and say what to do.",
+                "Check the cluster's quorum, versions, clocks, certificates, disks, backups, scheduler and the nodes that jobs fail on, and say what to do.",
         footer = {
             "",
             "It needs the role operator or admin, and works without a quorum. It exits with 1 if it finds an ERROR.",

@@ -32,7 +32,8 @@ final class LimitOptions {
     @Option(
             names = "--max-priority",
             paramLabel = "N",
-            description = "The highest priority of its jobs, 0 to 1000. Without it, only operators may exceed 0.")
+            description =
+                    "The highest priority of its jobs, 0 to 1000. Without it, only admins and operators on login hosts may exceed 0.")
     private Optional<String> priority = Optional.empty();
 
     @Option(

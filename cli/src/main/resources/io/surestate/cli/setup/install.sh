@@ -67,9 +67,7 @@ put tls/server.pem -m 644
 put tls/agent.key -m 600
 put tls/agent.pem -m 644
 # Never replaced: an installed file may hold keys that this one lacks.
-case $configs in
-  surestated.yaml*) [ -e "$to/secrets.key" ] || put secrets.key -m 640 -g "$group" ;;
-esac
+[ "$1" = agent ] || [ -e "$to/secrets.key" ] || put secrets.key -m 640 -g "$group"
 for config in $configs; do
   put "$config" -m 644
 done

@@ -162,8 +162,10 @@ class ClusterSetupTest {
         succeed("init --host a");
         install("all");
         Path config = Files.writeString(directory.resolve("etc/surestated.yaml"), "edited");
+        Files.delete(directory.resolve("etc/secrets.key"));
         install("certificates");
 
+        assertThat(mode(directory.resolve("etc/secrets.key"))).isEqualTo("rw-r-----");
         assertThat(config).hasContent("edited");
         assertThat(mode(directory.resolve("etc/tls/server.key"))).isEqualTo("rw-r-----");
         assertThat(mode(directory.resolve("etc/tls/agent.key"))).isEqualTo("rw-------");

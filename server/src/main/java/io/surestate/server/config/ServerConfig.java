@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *     commands on every node. Default: {@code false}.
  * @param secretKeyFile File with the keys that encrypt secrets, scripts and variables, the same on all servers and
  *     outside {@code dataDir}. A relative path starts at this file's directory; a changed file is reloaded. Default:
- *     none, so there are no secrets and jobs are stored unencrypted; {@code ssctl cluster init} sets it.
+ *     none, so there are no secrets. With {@code auth}, the server takes no job without it.
  * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
  * @param poolProviders Providers that node pools can name, the same on all servers. Default: none.
  * @param webhooks Where notifications of jobs may go.

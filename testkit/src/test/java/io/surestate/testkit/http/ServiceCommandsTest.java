@@ -45,7 +45,7 @@ class ServiceCommandsTest {
         ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
         server = JvmCluster.start(layout);
         agents = ProcessCluster.of(layout);
-        agents.startAgent("n1", "0", "1Gi");
+        agents.startAgent("n1", "0", "8Gi");
         ssctl = new InProcessSsctl(
                 directory, Map.of("SSCTL_SERVER", layout.endpoint(0).toString()));
         api = new Http(layout, 0, "");
@@ -116,6 +116,7 @@ class ServiceCommandsTest {
                 .containsPattern("chat +1/1 +1 +COMPLETE")
                 .containsPattern("chat-1 +1 +READY +n1 +\\S+:\\d+");
         assertThat(ssctl.succeed("--tenant vision job get chat-1")).containsPattern("Service: +chat, version 1");
+        assertThat(ssctl.succeed("--tenant vision job get chat-1 -o yaml")).contains("cpu: 100m", "memory: 1Gi");
         assertThat(ssctl.run("service rollout vision/chat --undo").err()).contains("no version to go back to");
         assertThat(ssctl.run("service scale vision/chat --max 3").err()).contains("has no scaling");
 

@@ -13,6 +13,7 @@ import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.PlantedValues;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.TlsFiles;
@@ -171,18 +172,9 @@ class FailureOutputTest {
                         .toString())
                 .contains("TASK_FAILED")
                 .doesNotContain("output_tail");
-        List<String> stored;
-        try (var files = Files.walk(cluster.layout().config(0).dataDir().resolve("raft"))) {
-            stored = files.filter(Files::isRegularFile)
-                    .map(FailureOutputTest::content)
-                    .toList();
-        }
-        assertThat(stored.stream().anyMatch(text -> text.contains("uncorrectable ecc")))
-                .as("the script")
-                .isTrue();
-        assertThat(stored.stream().anyMatch(text -> text.contains(CAUSE)))
-                .as("its output")
-                .isFalse();
+        Path log = cluster.layout().config(0).dataDir().resolve("raft");
+        assertThat(PlantedValues.filesWith("crash", log)).as("its name").isNotEmpty();
+        assertThat(PlantedValues.filesWith(CAUSE, log)).as("its output").isEmpty();
     }
 
     private static String content(Path file) {

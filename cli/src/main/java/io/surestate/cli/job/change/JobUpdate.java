@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl job update train --time 12h",
-            "  ssctl job update sweep --priority 10 --max-running 20",
+            "  ssctl job update sweep --priority -10 --max-running 20",
             "  ssctl job update 'sweep_[90-99]' --time 4h"
         })
 public final class JobUpdate extends ClusterCommand {
@@ -44,7 +44,10 @@ public final class JobUpdate extends ClusterCommand {
                     "Time limit of each attempt, counted from its placement: 1h30m, Slurm's forms, or infinite. Default: unchanged.")
     private Optional<String> time = Optional.empty();
 
-    @Option(names = "--priority", paramLabel = "N", description = "Priority, -1000 to 1000. Default: unchanged.")
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "Priority, -1000 to the tenant's maxPriority, which is 0 unless set. Default: unchanged.")
     private Optional<Integer> priority = Optional.empty();
 
     @Option(

@@ -31,7 +31,7 @@ public final class SchedulingOptions {
             names = "--stop-grace",
             paramLabel = "DURATION",
             description =
-                    "Time between SIGTERM and SIGKILL when a task is stopped, 1s to 1h. Default: 5s, or the node's.")
+                    "Time between SIGTERM and SIGKILL when a task is stopped, 1s to the tenant's maxStopGrace, which is 2m unless set. Default: 5s, or the node's.")
     private Optional<String> stopGrace = Optional.empty();
 
     @Option(
@@ -162,7 +162,11 @@ public final class SchedulingOptions {
             description = "The job class that is its QOS. Default: your default QOS, if any.")
     private Optional<String> qos = Optional.empty();
 
-    @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description =
+                    "Higher is placed first; -1000 to the tenant's maxPriority, which is 0 unless set. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
     @Option(

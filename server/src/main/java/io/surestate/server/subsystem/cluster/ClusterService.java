@@ -69,6 +69,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** The Cluster gRPC service: status, membership and cluster settings. */
@@ -81,7 +82,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ReplicatedLog log;
     private final ApplyLoop applyLoop;
     private final ClusterClock clock;
+    private final IntFunction<Optional<Refused>> levelRefusal;
 
+    /** @param levelRefusal says why this server's configuration does not suit a feature level */
     public ClusterService(
             Mutations mutations,
             ServerRegistry registry,
@@ -89,7 +92,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             ApiContext api,
             ReplicatedLog log,
             ApplyLoop applyLoop,
-            ClusterClock clock) {
+            ClusterClock clock,
+            IntFunction<Optional<Refused>> levelRefusal) {
         this.mutations = mutations;
         this.registry = registry;
         this.changes = changes;
@@ -98,6 +102,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.log = log;
         this.applyLoop = applyLoop;
         this.clock = clock;
+        this.levelRefusal = levelRefusal;
     }
 
     @Override
@@ -251,7 +256,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 tenant,
                 Envelope.newBuilder()
                         .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)),
-                view -> LevelSupport.refusal(level, servers),
+                view -> LevelSupport.refusal(level, servers).or(() -> levelRefusal.apply(level)),
                 done -> RaiseFeatureLevelResponse.newBuilder()
                         .setMeta(done.outcome().getMeta())
                         .setRevision(done.revision())

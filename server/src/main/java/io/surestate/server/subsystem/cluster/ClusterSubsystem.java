@@ -5,6 +5,7 @@ import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.ApplyLoop;
 import io.surestate.server.replication.election.LeaderMonitor;
 import io.surestate.server.replication.log.Membership;
@@ -15,9 +16,14 @@ import io.surestate.server.transport.rest.Route;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /** The cluster's status and members, and the calls between its servers. */
-public record ClusterSubsystem(ServerContext server, Replica replica, MembershipChanges.Handover handover)
+public record ClusterSubsystem(
+        ServerContext server,
+        Replica replica,
+        MembershipChanges.Handover handover,
+        IntFunction<Optional<Refused>> levelRefusal)
         implements Subsystem {
     /**
      * This server as a member of the cluster.
@@ -48,7 +54,8 @@ public record ClusterSubsystem(ServerContext server, Replica replica, Membership
                         server.api(),
                         log,
                         replica.applyLoop(),
-                        core.clock()),
+                        core.clock(),
+                        levelRefusal),
                 new PeersService(
                         server.serverId(),
                         log,

@@ -29,8 +29,11 @@ public final class JobSeals {
 
     private final KeyFile keyFile;
     private final JobKeys keys;
+    private final boolean required;
 
-    JobSeals(KeyFile keyFile, JobKeys keys) {
+    /** @param required says that the cluster has users who must not read each other's jobs, so none is stored without a key */
+    JobSeals(KeyFile keyFile, JobKeys keys, boolean required) {
+        this.required = required || keyFile.isConfigured();
         this.keyFile = keyFile;
         this.keys = keys;
     }
@@ -50,7 +53,7 @@ public final class JobSeals {
                 .build();
     }
 
-    /** Returns the spec as it is stored. Refuses it if the configured key file has never been readable. */
+    /** Returns the spec as it is stored. Refuses it if there should be a key, but none has been read. */
     public JobSpec seal(ClusterState state, JobSpec spec, String owner) {
         if (!isOn(state)) {
             return spec;
@@ -69,11 +72,7 @@ public final class JobSeals {
                 .addGroups(PrivateParts.of(group))
                 .setClassification(reason)
                 .build();
-        JobKey key = keyFile.keys()
-                .orElseThrow(() -> Refused.of(
-                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                        "job: cannot be encrypted: " + keyFile.problem().orElse("try again")))
-                .primaryJobKey();
+        JobKey key = keyFile.keys().orElseThrow(this::noKey).primaryJobKey();
         return PrivateParts.without(group)
                 .setSealed(Sealed.newBuilder()
                         .setEncryptionKeyId(key.id())
@@ -82,9 +81,22 @@ public final class JobSeals {
                 .build();
     }
 
+    private Refused noKey() {
+        return Refused.of(
+                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                "jobs cannot be encrypted: " + keyFile.problem().orElse("try again"));
+    }
+
+    /** Returns why this server would refuse jobs at a feature level. */
+    public Optional<Refused> refusalAt(int level) {
+        return required && level >= FeatureLevels.SEALED_JOBS && keyFile.keys().isEmpty()
+                ? Optional.of(noKey())
+                : Optional.empty();
+    }
+
     /** A server of the last release would drop the ciphertext. */
     private boolean isOn(ClusterState state) {
-        return keyFile.isConfigured() && state.meta().getFeatureLevel() >= FeatureLevels.SEALED_JOBS;
+        return required && state.meta().getFeatureLevel() >= FeatureLevels.SEALED_JOBS;
     }
 
     /** Returns the whole group, or nothing if this server lacks its key. */

@@ -21,14 +21,15 @@ public final class SecretSubsystem implements Subsystem {
     private final OutputEncryption outputs;
     private final JobSeals seals;
 
-    public SecretSubsystem(ServerContext server, AgentHub agents, Optional<Path> keyFile) {
+    /** @param authenticates says that the cluster tells its users apart, and so needs a key */
+    public SecretSubsystem(ServerContext server, AgentHub agents, Optional<Path> keyFile, boolean authenticates) {
         this.server = server;
         this.agents = agents;
         this.keyFile = new KeyFile(keyFile);
         JobKeys keys = new JobKeys(
                 this.keyFile, () -> server.controllers().views().newest().state());
         this.outputs = new OutputEncryption(this.keyFile, keys);
-        this.seals = new JobSeals(this.keyFile, keys);
+        this.seals = new JobSeals(this.keyFile, keys, authenticates);
         // The log starts before the subsystems do, and a leader needs the keys at once.
         this.keyFile.reload();
     }

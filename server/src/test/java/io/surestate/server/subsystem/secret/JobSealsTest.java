@@ -33,7 +33,7 @@ class JobSealsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         KeyFile keyFile = new KeyFile(Optional.of(file));
         keyFile.reload();
-        seals = new JobSeals(keyFile, new JobKeys(keyFile, () -> state));
+        seals = new JobSeals(keyFile, new JobKeys(keyFile, () -> state), false);
     }
 
     private static Job job(String owner, String script) {
@@ -60,6 +60,20 @@ class JobSealsTest {
     void nothingIsSealedWhileAServerOfTheLastReleaseMayApplyIt() {
         assertThat(seals.seal(atLevel(FeatureLevels.SEALED_JOBS - 1), job("alice", "train")))
                 .isEqualTo(job("alice", "train"));
+    }
+
+    @Test
+    void aClusterWithUsersStoresNoJobWithoutAKey() {
+        KeyFile none = new KeyFile(Optional.empty());
+        JobSeals secured = new JobSeals(none, new JobKeys(none, () -> state), true);
+        JobSeals personal = new JobSeals(none, new JobKeys(none, () -> state), false);
+
+        assertThatThrownBy(() -> secured.seal(state, job("alice", "train")))
+                .hasMessageContaining("secretKeyFile: absent");
+        assertThat(secured.refusalAt(FeatureLevels.SEALED_JOBS)).isPresent();
+        assertThat(secured.refusalAt(FeatureLevels.SEALED_JOBS - 1)).isEmpty();
+        assertThat(personal.seal(state, job("alice", "train"))).isEqualTo(job("alice", "train"));
+        assertThat(personal.refusalAt(FeatureLevels.SEALED_JOBS)).isEmpty();
     }
 
     @Test

@@ -69,7 +69,8 @@ public final class UpdateJobHandler {
     private static Outcome heldByOperator(Job job) {
         return Outcomes.rejected(
                 ErrorCode.ERROR_CODE_PERMISSION_DENIED,
-                "job: " + job.getName() + " is held by an operator (expected: an operator or admin to release it)");
+                "job: " + job.getName()
+                        + " is held by an operator (expected: an admin, or an operator on a login host, to release it)");
     }
 
     /** The generation stays, so that the scheduler's plans remain valid. */
