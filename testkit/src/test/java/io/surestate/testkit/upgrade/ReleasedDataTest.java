@@ -75,7 +75,8 @@ class ReleasedDataTest {
         String now = ssctl(environment, (command + " -o json").split(" ", -1));
         JsonNode before = json.readTree(data.expected(command).toFile());
         // These retired keys are still stored, but not shown.
-        for (String key : List.of("strictSlurm", "slurmEdition", "keepFirstTask", "beforeShrink")) {
+        for (String key :
+                List.of("strictSlurm", "slurmEdition", "keepFirstTask", "beforeShrink", "limitExternalSchedulers")) {
             before.findParents(key).forEach(settings -> ((ObjectNode) settings).remove(key));
         }
         JsonNode after = json.readTree(now);
