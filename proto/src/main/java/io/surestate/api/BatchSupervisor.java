@@ -17,7 +17,7 @@ public final class BatchSupervisor {
     /** Returns what a list needs of a command: its program, and of a batch script the settings that describe its job. */
     public static List<String> summary(TaskGroup group) {
         if (!runs(group)) {
-            return group.getCommandList().subList(0, Math.min(1, group.getCommandCount()));
+            return group.getCommandCount() == 0 ? List.of() : List.of(program(group.getCommand(0)));
         }
         List<String> kept = new ArrayList<>(List.of(PROGRAM));
         for (String word : group.getCommandList()) {
@@ -32,6 +32,16 @@ public final class BatchSupervisor {
         }
         kept.add("--");
         return kept;
+    }
+
+    /** Returns the first word of a command as others may see it. By mistake it can be an assignment or a whole command line. */
+    public static String program(String word) {
+        for (int at = 0; at < word.length(); at++) {
+            if (word.charAt(at) == '=' || Character.isWhitespace(word.charAt(at))) {
+                return word.substring(0, at + 1) + "...";
+            }
+        }
+        return word;
     }
 
     public static boolean runs(TaskGroup group) {

@@ -229,7 +229,11 @@ public final class ServerAssembly implements AutoCloseable {
                 new DivergenceSubsystem(server, divergence),
                 discovery,
                 monitoring,
-                new DiagnosticsSubsystem(server, core.schedulerCounters()::read, () -> ConfigFile.write(config)),
+                new DiagnosticsSubsystem(
+                        server,
+                        core.schedulerCounters()::read,
+                        () -> ConfigFile.write(config),
+                        secrets.seals()::keyProblem),
                 access);
 
         subsystems.forEach(subsystem -> subsystem.controllers().forEach(core.controllers()::add));

@@ -130,6 +130,12 @@ final class ServerChecks {
                     id + " is open to the network without authentication",
                     "Anybody can run commands on every node; see docs/operate/tls.md"));
         }
+        if (!server.getKeyProblem().isEmpty()) {
+            problems.add(Finding.error(
+                    "key",
+                    id + ": " + server.getKeyProblem(),
+                    "Without its key, a server takes no job and starts none"));
+        }
         if (server.getTlsReloadFailed()) {
             problems.add(Finding.error(
                     "certificates",

@@ -35,8 +35,8 @@ public final class SecretReencrypt extends ClusterCommand {
         context.out().println("Secrets re-encrypted with key " + reply.getEncryptionKeyId() + ": " + done);
         if (reply.getUnreadable() > 0) {
             throw CliException.refused(
-                    "FAILED: secrets that the leader cannot decrypt: " + reply.getUnreadable()
-                            + " (expected: the keys that ssctl secret list shows in secretKeyFile; or set or delete those secrets)");
+                    "FAILED: secrets and live jobs that the leader cannot decrypt: " + reply.getUnreadable()
+                            + " (expected: the keys that ssctl secret list and job explain name in secretKeyFile; or set those secrets again, and cancel those jobs)");
         }
         return ExitCode.DONE;
     }

@@ -60,7 +60,7 @@ public final class ManifestFiles {
             }
             return parseText(source, Text.decode(bytes), parser);
         } catch (CharacterCodingException notText) {
-            throw new ManifestException(source + ": not UTF-8 text (expected: " + what + " in YAML or JSON)");
+            throw new ManifestException(source + ": not UTF-8 text (expected: " + what + " saved as UTF-8)");
         } catch (IOException unreadable) {
             throw CliException.usage(source + ": cannot be read: " + unreadable.getMessage());
         }

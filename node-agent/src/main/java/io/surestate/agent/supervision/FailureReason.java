@@ -142,7 +142,9 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         if (container.getCommandCount() == 0 || container.getImageEntrypoint()) {
             return "its program";
         }
-        return container.getCommand(0).equals(BatchSupervisor.PROGRAM) ? "its script" : container.getCommand(0);
+        return container.getCommand(0).equals(BatchSupervisor.PROGRAM)
+                ? "its script"
+                : BatchSupervisor.program(container.getCommand(0));
     }
 
     private String detail(int code) {

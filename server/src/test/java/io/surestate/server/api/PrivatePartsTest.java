@@ -16,10 +16,12 @@ class PrivatePartsTest {
     /** Returns an admitted group in which every private text, if there is any, has the secret. */
     private static TaskGroup group(Random random) {
         TaskGroup.Builder group = TaskGroup.newBuilder().setName("main").setImage("busybox");
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(6)) {
             case 0 -> group.setImageEntrypoint(true);
             case 1 -> group.addCommand("true");
             case 2 -> group.addAllCommand(List.of("sh", "-c", SECRET));
+            case 3 -> group.addCommand("TOKEN=" + SECRET);
+            case 4 -> group.addCommand("curl -H " + SECRET);
             default ->
                 group.addAllCommand(
                         List.of(BatchSupervisor.PROGRAM, "tasks=2", "unset=" + SECRET, "--", "tasks=" + SECRET));

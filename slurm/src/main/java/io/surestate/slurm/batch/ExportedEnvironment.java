@@ -34,6 +34,8 @@ public final class ExportedEnvironment {
 
     private static final String RANK_TABLE_OF_PARENT_JOB = "/.surestate/hccl.json";
 
+    private static final String REPLACEMENT = "\uFFFD";
+
     private static final Pattern BASH_FUNCTION = Pattern.compile("BASH_FUNC_(\\w+)(?:%%|\\(\\))");
 
     private static final Pattern EXPORT_ITEM = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|[^,\"']++|[\"'])++");
@@ -63,6 +65,21 @@ public final class ExportedEnvironment {
         }
         named(export, own).forEach((name, value) -> chosen.put(storedName(name), value));
         return chosen;
+    }
+
+    /** A job stores text, so a byte that is not UTF-8 has become the replacement character. */
+    static void warnOfLostBytes(Map<String, String> variables, List<String> arguments, Submitter submitter) {
+        List<String> damaged = Stream.concat(
+                        variables.keySet().stream()
+                                .filter(name -> variables.get(name).contains(REPLACEMENT)),
+                        arguments.stream()
+                                .filter(word -> word.contains(REPLACEMENT))
+                                .map(word -> "an argument"))
+                .distinct()
+                .toList();
+        if (!damaged.isEmpty()) {
+            submitter.warn("bytes that are not UTF-8 reach the job as U+FFFD, in " + String.join(", ", damaged));
+        }
     }
 
     /** Returns the variables that {@code srun --jobid} takes into a job. The owner of another job gets only those that the caller names. */

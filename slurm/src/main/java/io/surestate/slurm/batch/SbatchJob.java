@@ -202,6 +202,7 @@ public final class SbatchJob {
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
+        ExportedEnvironment.warnOfLostBytes(environment, arguments, submitter);
         environment.putAll(RequestVariables.of(options, share, name(), submitter));
         environment.put("SLURM_CLUSTER_NAME", cluster.clusterName());
         // Otherwise Perl, which starts the script, complains of a locale that the node lacks.

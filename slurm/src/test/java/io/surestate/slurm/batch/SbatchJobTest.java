@@ -311,6 +311,13 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @Test
+    void namesAVariableThatHasLostBytes() {
+        environment.put("LATIN", "caf\uFFFD");
+        translate("");
+        assertThat(warnings).singleElement().asString().endsWith("U+FFFD, in LATIN");
+    }
+
+    @Test
     void warnsOfAUmaskThatIsNotOctal() {
         environment.put("SLURM_UMASK", "027");
         translate("");

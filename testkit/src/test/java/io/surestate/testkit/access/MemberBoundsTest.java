@@ -52,6 +52,24 @@ class MemberBoundsTest {
     }
 
     @Test
+    void aNameMeansOnesOwnJobBeforeAColleagues() throws IOException {
+        String alice = member("names");
+        String bob = cluster.token("colleague --tenant names");
+        run(alice, "job run --name prepare -- true");
+        run(alice, "job cancel prepare");
+        run(bob, "job run --name prepare -- true");
+
+        assertThat(run(alice, "job get prepare")).contains("CANCELLED");
+        assertThat(run(bob, "job get prepare")).contains("PENDING");
+        Path train = file("train.yaml", "{name: train, command: 'true', dependencies: {afterOk: [prepare]}}");
+        run(alice, "job submit -f " + train);
+        refusal(alice, "job wait train");
+        assertThat(run(alice, "job get train")).contains("CANCELLED");
+        run(bob, "job run --name only-his -- true");
+        assertThat(run(alice, "job get only-his")).contains("PENDING");
+    }
+
+    @Test
     void everyWayOfSubmittingGetsTheSameDefaults() throws IOException {
         String member = member("sizes");
         run(member, "job run --name typed -- true");

@@ -150,13 +150,26 @@ class MembersTest {
                 "get service vision/chat -o json",
                 "get services -o json"
             })
-    void onlyTheOwnerAndOperatorsReadACommand(String template) {
+    void noOtherMemberReadsACommandOrPath(String template) {
         String line = template.replace("UID", uid);
 
         assertThat(succeed(alice(), line)).contains("CLASSIFIED");
-        assertThat(succeed(login("olga", "staff"), line)).contains("CLASSIFIED");
+        assertThat(succeed(cluster.bootstrapToken, line)).contains("CLASSIFIED");
         assertThat(succeed(bob(), line)).doesNotContain("CLASSIFIED");
         assertThat(cluster.ssctl(stranger(), line).toString()).doesNotContain("CLASSIFIED");
+    }
+
+    @Test
+    void anOperatorReadsPathsButNoVariables() {
+        String operator = login("olga", "staff");
+
+        assertThat(succeed(operator, "slurm squeue -o %Z")).contains("CLASSIFIED");
+        assertThat(succeed(operator, "job get " + uid + " -o json"))
+                .contains("withheld")
+                .doesNotContain("\"KEY\"");
+        assertThat(succeed(operator, "get services -o json"))
+                .contains("withheld")
+                .doesNotContain("CLASSIFIED");
     }
 
     @Test

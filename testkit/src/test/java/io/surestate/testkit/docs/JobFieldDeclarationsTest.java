@@ -65,7 +65,8 @@ class JobFieldDeclarationsTest {
                 .map(FieldDescriptor::getName)
                 .collect(Collectors.toCollection(TreeSet::new));
         // A user cannot change annotations at will, only the two of Slurm. ResizeJob sets the target count.
-        carried.removeAll(Set.of("header", "job", "changes", "slurm_name", "comment"));
+        // Who may release a hold is part of the status.
+        carried.removeAll(Set.of("header", "job", "changes", "slurm_name", "comment", "owner_may_release"));
         carried.add("target_count");
 
         assertThat(DeclaredField.all()

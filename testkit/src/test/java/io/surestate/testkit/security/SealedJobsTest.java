@@ -315,6 +315,14 @@ class SealedJobsTest {
                     .hasMessageContaining("withheld");
         }
 
+        for (String guess : List.of(value, "wrong")) {
+            assertThat(succeed(
+                            as(tokens.get("namesake"), Map.of()),
+                            "--tenant vision diff -f -",
+                            service("shared", guess)))
+                    .startsWith("service/vision/shared");
+        }
+
         colleague.succeed("service scale shared --replicas 2");
         awaitLog("shared-2", value);
         colleague.succeed("service rollout shared --restart --no-wait");
@@ -330,6 +338,13 @@ class SealedJobsTest {
                 + " -- sh -c printf\t%s\t$PLANTED|sha256sum";
         alice.succeed(submit);
         succeed(alice, "apply -f -", service("steady", value));
+
+        String first = Files.readString(layout.secretKeyFile());
+        Files.writeString(layout.secretKeyFile(), Files.readString(SecretKeyFile.create(root.resolve("other"))));
+        assertThat(admin.run("secret reencrypt").err()).contains("cannot decrypt");
+        Files.writeString(layout.secretKeyFile(), "damaged");
+        await().atMost(PATIENCE).until(() -> admin.run("doctor").out().contains("line 1 is no key"));
+        Files.writeString(layout.secretKeyFile(), first);
 
         for (int round = 0; round < 2; round++) {
             String fresh = Files.readString(SecretKeyFile.create(root.resolve("key-" + round)));

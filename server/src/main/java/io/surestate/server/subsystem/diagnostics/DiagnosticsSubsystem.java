@@ -5,6 +5,7 @@ import io.surestate.api.v1.SchedulerStatistics;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Serves the facts and files of {@code ssctl doctor}. */
@@ -16,10 +17,13 @@ public final class DiagnosticsSubsystem implements Subsystem {
 
     /** @param configuration the effective one, as YAML */
     public DiagnosticsSubsystem(
-            ServerContext server, Supplier<SchedulerStatistics> scheduler, Supplier<String> configuration) {
+            ServerContext server,
+            Supplier<SchedulerStatistics> scheduler,
+            Supplier<String> configuration,
+            Supplier<Optional<String>> keyProblem) {
         service = new DiagnosticsService(
                 server,
-                new SelfReport(server.serverId(), server.meters(), scheduler, log::text, configuration),
+                new SelfReport(server.serverId(), server.meters(), scheduler, log::text, configuration, keyProblem),
                 server.threads().worker("surestate-diagnostics", WAITING_MAX));
         log.attach();
     }

@@ -23,7 +23,8 @@ record SelfReport(
         Meters meters,
         Supplier<SchedulerStatistics> scheduler,
         Supplier<String> log,
-        Supplier<String> configuration) {
+        Supplier<String> configuration,
+        Supplier<Optional<String>> keyProblem) {
     private static final int FILE_BYTES_MAX = 768 << 10;
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -38,6 +39,7 @@ record SelfReport(
                 .setCertificateExpiresMillis(millis(now, Metric.CERTIFICATE_EXPIRY))
                 .setAuthorityExpiresMillis(millis(now, Metric.CA_EXPIRY))
                 .setTlsReloadFailed(now.value(Metric.TLS_RELOAD_FAILED) > 0)
+                .setKeyProblem(keyProblem.get().orElse(""))
                 .setInsecure(now.value(Metric.INSECURE) > 0)
                 .setBackupMillis(millis(now, Metric.BACKUP_TIME))
                 .setBackupIntervalMillis(millis(now, Metric.BACKUP_INTERVAL));

@@ -7,7 +7,9 @@ import io.surestate.api.Names;
 import io.surestate.api.Purges;
 import io.surestate.api.v1.Job;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -66,12 +68,14 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
                                 && Purges.mayInclude(view.state().meta().getHistoryMarks(), one.job())));
     }
 
-    /** The job with uids for the dependencies that it gives as numbers. */
+    /** The job with uids for the dependencies that it gives as numbers, and for a member's own jobs whose names a colleague has reused. */
     static Job withDependencyUids(StateView view, Job job) {
         JobResolver names = new JobResolver(view, job.getTenant());
         JobScope scope = new JobScope(job.getTenant(), false);
         List<Dependency> given = Dependency.listOf(job.getSpec().getDependencies());
+        Visibility caller = new Visibility(Callers.currentOrNobody());
         List<Dependency> resolved = given.stream()
+                .map(one -> one.on(names.preferringOwn(one.job(), caller)))
                 .map(one -> names.find(one.job()).isPresent()
                         ? one
                         : scope.find(view, one.job())

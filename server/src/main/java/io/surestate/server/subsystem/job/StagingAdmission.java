@@ -12,6 +12,8 @@ import io.surestate.api.v1.JobInput;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.Visibility;
+import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import java.util.HashSet;
@@ -73,7 +75,9 @@ final class StagingAdmission {
         Job.Builder resolved = job.toBuilder();
         for (TaskGroup.Builder group : resolved.getSpecBuilder().getGroupsBuilderList()) {
             for (JobInput.Builder input : group.getInputsBuilderList()) {
-                Job source = scope.require(view, input.getJob());
+                Job source = scope.require(
+                        view,
+                        new JobResolver(view, job.getTenant()).preferringOwn(input.getJob(), Visibility.current()));
                 Authorizer.requireOwner(source);
                 input.setJob(source.getUid()).setName(input.getName().isEmpty() ? source.getName() : input.getName());
                 if (awaited.add(source.getUid())) {

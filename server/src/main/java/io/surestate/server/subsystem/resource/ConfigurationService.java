@@ -103,7 +103,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         return reads.linearizable()
                 .thenCompose(Callers.bound(view -> put(
                         request,
-                        stored(view, resources, admitted),
+                        stored(view, resources, admitted, request.getHeader().getValidateOnly()),
                         Envelope.newBuilder()
                                 .setFingerprint(seals.fingerprint(
                                         view.state(),
@@ -112,8 +112,9 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     }
 
     /** Returns the admitted objects in the form in which they are stored. */
-    private List<ConfigResource> stored(StateView view, List<ConfigResource> given, List<ConfigResource> admitted) {
-        ServiceSeals services = new ServiceSeals(view.state(), seals);
+    private List<ConfigResource> stored(
+            StateView view, List<ConfigResource> given, List<ConfigResource> admitted, boolean dryRun) {
+        ServiceSeals services = new ServiceSeals(view.state(), seals, dryRun);
         return ResourceAdmission.withStoredDefaults(
                 view, given, admitted.stream().map(services::seal).toList());
     }
@@ -241,7 +242,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
     private CompletableFuture<DiffResourcesResponse> diff(ReadOptions read, List<ConfigResource> resources) {
         List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(resources, ""));
         return reads.view(read).thenApply(Callers.bound(view -> {
-            List<ConfigResource> stored = stored(view, resources, admitted);
+            List<ConfigResource> stored = stored(view, resources, admitted, true);
             admission.refusal(view, stored).ifPresent(refused -> {
                 throw refused;
             });

@@ -3,9 +3,12 @@ package io.surestate.server.subsystem.resource;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Services;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Service;
+import io.surestate.api.v1.ServiceVersion;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.PrivateParts;
 import io.surestate.server.subsystem.secret.JobSeals;
@@ -17,8 +20,10 @@ import java.util.stream.Stream;
 /**
  * Seals the templates of the services that the current caller applies. Apply compares templates as they are stored, so groups that a
  * version already has keep their stored form. Otherwise an unchanged file would start a rollout after an upgrade or a rotation of the key.
+ *
+ * @param dryRun says that the request changes nothing. It must then not tell others whether they have guessed a service's variables.
  */
-record ServiceSeals(ClusterState state, JobSeals seals) {
+record ServiceSeals(ClusterState state, JobSeals seals, boolean dryRun) {
     ConfigResource seal(ConfigResource admitted) {
         if (!admitted.hasService()) {
             return admitted;
@@ -42,13 +47,18 @@ record ServiceSeals(ClusterState state, JobSeals seals) {
         given.getTemplate()
                 .getGroupsList()
                 .forEach(group -> JobSeals.requireWhole(ConfigResources.path(admitted) + ": template.groups", group));
+        Identity caller = Callers.current();
+        boolean mayCompare = !dryRun
+                || Stream.of(Services.version(stored), stored.getStatus().getStable())
+                        .filter(ServiceVersion::hasTemplate)
+                        .allMatch(version -> Authorizer.mayUnseal(caller, version.getPrincipal(), false));
         List<TaskGroup> groups = withSortedVariables(given.getTemplate());
         JobSpec sealed = Stream.of(
                         stored.getTemplate(), stored.getStatus().getStable().getTemplate())
-                .filter(version -> withSortedVariables(seals.open(version)).equals(groups))
+                .filter(version ->
+                        mayCompare && withSortedVariables(seals.open(version)).equals(groups))
                 .findFirst()
-                .orElseGet(() ->
-                        seals.seal(state, given.getTemplate(), Callers.current().getPrincipal()));
+                .orElseGet(() -> seals.seal(state, given.getTemplate(), mayCompare ? caller.getPrincipal() : ""));
         return withTemplate(
                         admitted, given.getTemplate().toBuilder().clearGroups().addAllGroups(sealed.getGroupsList()))
                 .build();

@@ -94,6 +94,11 @@ public final class JobSeals {
                 : Optional.empty();
     }
 
+    /** Returns why the key file is unusable, or absent although the cluster needs one. */
+    public Optional<String> keyProblem() {
+        return keyFile.problem().filter(any -> required);
+    }
+
     /** A server of the last release would drop the ciphertext. */
     private boolean isOn(ClusterState state) {
         return required && state.meta().getFeatureLevel() >= FeatureLevels.SEALED_JOBS;

@@ -21,7 +21,7 @@ final class KeyFile {
     private final Optional<Path> path;
     private volatile Optional<Keyring> keys = Optional.empty();
     private volatile Optional<String> problem = Optional.of(
-            "secretKeyFile: absent from the leader's configuration (expected: on all servers; see docs/operate/tls.md#the-key-for-secrets)");
+            "secretKeyFile: absent from the server's configuration (expected: on all servers; see docs/operate/tls.md#the-key-for-secrets)");
 
     KeyFile(Optional<Path> path) {
         this.path = path;

@@ -45,7 +45,7 @@ public final class SecretSubsystem implements Subsystem {
 
     @Override
     public List<BindableService> services() {
-        return List.of(new SecretsService(server.mutations(), server.api().pages(), keyFile));
+        return List.of(new SecretsService(server.mutations(), server.api().pages(), keyFile, seals));
     }
 
     @Override

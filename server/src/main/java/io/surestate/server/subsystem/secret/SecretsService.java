@@ -51,11 +51,13 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
     private final Mutations mutations;
     private final Pages pages;
     private final KeyFile keyFile;
+    private final JobSeals seals;
 
-    SecretsService(Mutations mutations, Pages pages, KeyFile keyFile) {
+    SecretsService(Mutations mutations, Pages pages, KeyFile keyFile, JobSeals seals) {
         this.mutations = mutations;
         this.pages = pages;
         this.keyFile = keyFile;
+        this.seals = seals;
     }
 
     @Override
@@ -206,6 +208,9 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
         Keyring keys = keyFile.require();
         ReencryptSecretsResponse.Builder response =
                 ReencryptSecretsResponse.newBuilder().setEncryptionKeyId(keys.primaryId());
+        response.setUnreadable((int) state.jobs().stream()
+                .filter(entry -> seals.missingKey(entry.job()).isPresent())
+                .count());
         PutResources.Builder put = PutResources.newBuilder();
         List<Secret> retired = JobKeys.toRetire(state, keys);
         retired.forEach(key -> put.addResources(ResourceKinds.SECRET.wrap(key)));
@@ -220,7 +225,7 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
             }
             Optional<SecretValues> values = keys.decrypt(secret);
             if (values.isEmpty()) {
-                // Nobody can set or delete a retired key, and each job that needs one says so itself.
+                // Nobody can set or delete a retired key, and the jobs that need one are counted.
                 response.setUnreadable(response.getUnreadable() + (SecretKind.isOfCluster(secret) ? 0 : 1));
                 continue;
             }

@@ -4,20 +4,60 @@ import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
+import io.surestate.server.api.Visibility;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.job.JobArrays;
+import io.surestate.statemachine.search.JobSearch;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.Ids;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Finds a tenant's live or finished job by name, uid or {@link ElementName}. May read the store. */
 public record JobResolver(StateView view, String tenant) {
+    private static final int OWN_JOBS_SEARCHED_MAX = 2_000;
+    private static final long SEARCHED_BYTES_MAX = 16 << 20;
+
     /** A uid goes before a name. A name means the live job, or else the one that finished last. */
     public Optional<Job> find(String job) {
         return ownByUid(job)
                 .or(() -> view.state().liveJob(tenant, job).map(JobEntry::job))
                 .or(() -> resolve(job, this::find));
+    }
+
+    /**
+     * Returns the id with a member's own job in place of its name, if a colleague has used that name since. Other ids are returned as
+     * they are.
+     */
+    public String preferringOwn(String id, Visibility visibility) {
+        if (!visibility.isMember() || visibility.isWholePortal()) {
+            return id;
+        }
+        String name = ElementName.parse(id).map(ElementName::array).orElse(id);
+        return find(name)
+                .filter(found -> found.getName().equals(name) && !visibility.owns(found.getPrincipal()))
+                .flatMap(other -> newestFinished(name, visibility.caller().getPrincipal()))
+                .map(own -> own.getUid() + id.substring(name.length()))
+                .orElse(id);
+    }
+
+    private Optional<Job> newestFinished(String name, String owner) {
+        JobFilter filter = JobFilter.newBuilder()
+                .setTenant(tenant)
+                .addOwners(owner)
+                .setNamePrefix(name)
+                .build();
+        JobSearch search = new JobSearch(view, filter, List.of(), JobSearch.Scope.FINISHED, Order.NEWEST_FIRST, "");
+        while (!search.hasEnded() && !search.hasRead(OWN_JOBS_SEARCHED_MAX, SEARCHED_BYTES_MAX)) {
+            Optional<Job> found = search.step().filter(job -> job.getName().equals(name));
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /** For a stored dependency, in which live jobs appear by uid: a name never means a job that was submitted later. */

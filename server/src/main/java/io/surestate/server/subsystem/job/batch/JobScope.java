@@ -85,10 +85,10 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
         if (!origin.isEmpty()) {
             return JobResolver.byUid(view, padded).filter(job -> JobGates.isSentBy(job, origin));
         }
-        String id = JobNumbers.unpadded(padded);
+        JobResolver own = new JobResolver(view, tenant);
+        String id = own.preferringOwn(JobNumbers.unpadded(padded), visibility);
         String head = head(id);
         String index = id.substring(head.length());
-        JobResolver own = new JobResolver(view, tenant);
         return JobResolver.byUid(view, head)
                 .filter(this::isVisible)
                 .or(() -> own.find(head).filter(this::isVisible))
