@@ -152,7 +152,9 @@ final class Preallocator {
                 .toList();
         List<PreallocatedNodes> kept = planned;
         for (PendingJobs.Entry job : overdue) {
-            long overdueFor = overdueBefore - job.job().getCreatedMillis();
+            long overdueFor = overdueBefore
+                    - Math.max(
+                            job.job().getCreatedMillis(), job.job().getStatus().getRequeuedMillis());
             List<PreallocatedNodes> blocking = planner.blocking(job, kept, now).stream()
                     .filter(one -> JobFacts.limit(job.job()) > one.job().gap()
                             || overdueFor > one.job().rhythm().period())

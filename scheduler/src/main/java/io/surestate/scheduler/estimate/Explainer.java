@@ -294,10 +294,7 @@ public final class Explainer {
         Optional<PreemptionObstacles.Obstacle> obstacle =
                 violation.isEmpty() && lacksRoom(effects, closed) ? trials.obstacle(job) : Optional.empty();
         obstacle.ifPresent(found -> explanation.setReason(explanation.getReason() + "; " + found.text()));
-        estimateStart(
-                closed,
-                effects,
-                obstacle.map(PreemptionObstacles.Obstacle::until).orElse(OptionalLong.empty()));
+        estimateStart(closed, effects, obstacle);
     }
 
     /** Returns whether running jobs are in its way. */
@@ -350,8 +347,11 @@ public final class Explainer {
                         .map(ConstraintEffect::getConstraint);
     }
 
-    /** @param preemptsAt when the minimum run times in its way are over */
-    private void estimateStart(List<Window> closed, ConstraintEffects effects, OptionalLong preemptsAt) {
+    /** @param obstacle what keeps the job from preempting */
+    private void estimateStart(
+            List<Window> closed, ConstraintEffects effects, Optional<PreemptionObstacles.Obstacle> obstacle) {
+        OptionalLong preemptsAt =
+                obstacle.map(PreemptionObstacles.Obstacle::until).orElse(OptionalLong.empty());
         ExpectedStarts estimates = simulation.apply(Set.of(job.getUid()));
         ExpectedStarts.Start estimated = snapshot.selected().stream()
                 .findFirst()
@@ -379,10 +379,11 @@ public final class Explainer {
         Stream<String> domainWait = Stream.of(DomainWait.of(snapshot.state(), job, snapshot.clusterMillis()))
                 .filter(wait -> wait.endTimestamp() == start.time())
                 .map(wait -> "the end of its domainWait");
-        Stream<String> minimumRunTime = preemptsAt.stream()
+        Stream<String> protection = preemptsAt.stream()
                 .filter(until -> until <= start.time())
-                .mapToObj(until -> "the end of a minimum run time, at " + Instant.ofEpochSecond(until / 1_000));
-        Stream.of(domainWait, minimumRunTime, windows, jobs, otherwise(start, effects))
+                .mapToObj(until -> "the end of " + obstacle.orElseThrow().awaited() + ", at "
+                        + Instant.ofEpochSecond(until / 1_000));
+        Stream.of(domainWait, protection, windows, jobs, otherwise(start, effects))
                 .flatMap(part -> part)
                 .distinct()
                 .limit(AWAITED_MAX)

@@ -213,6 +213,33 @@ class RestartInPlaceTest {
     }
 
     @Test
+    void restartsInPlaceEndWithTheTimeLimitOfTheFirstAttemptAndBeginAnewAfterTheQueue() {
+        Job.Builder job = train(1);
+        job.getSpecBuilder().setTimeLimitMillis(50 * MINUTE);
+        job.getSpecBuilder().getRetryBuilder().setBackoffMillis(1_000).setBackoffMaxMillis(1_000);
+        start(1, job);
+        for (int round = 0; round < 2; round++) {
+            cluster.submit(job("other", "waits" + round, 1, 4, 0));
+            for (int crash = 0; crash < 2; crash++) {
+                crashAfter(20 * MINUTE);
+                assertThat(cluster.runningNames()).containsExactly("train");
+            }
+            crashAfter(20 * MINUTE);
+            assertThat(cluster.runningNames()).containsExactly("waits" + round);
+            cluster.cluster.finish(cluster.live("waits" + round).getUid());
+            pass(1_000);
+            assertThat(cluster.runningNames()).containsExactly("train");
+        }
+    }
+
+    private void crashAfter(long millis) {
+        pass(millis);
+        cluster.fail("train", CRASH);
+        pass(1_000);
+        pass(JobLimits.SUSPECT_WAIT_MILLIS);
+    }
+
+    @Test
     void aSuspectNodeIsUsedAgainIfNoOtherComes() {
         List<String> nodes = start(2, train(2));
         queueUrgentJob();

@@ -355,6 +355,15 @@ public final class FeatureLevels {
     /** Only an operator releases an operator's hold. */
     public static final int OPERATOR_HOLDS = 14;
 
+    /** An owner cannot raise a priority or a time limit above what an operator has lowered it to. */
+    public static final int OPERATOR_BOUNDS = 14;
+
+    /** A requeue by its owner costs a job its place in the queue, and a priority that only an operator could give it. */
+    public static final int OWNER_REQUEUES = 14;
+
+    /** A job restarts in place only within the time limit of the attempt that came from the queue. */
+    public static final int BOUNDED_RESTARTS = 14;
+
     /** A tenant's limits can bound the grace periods of its jobs. */
     public static final int GRACE_LIMITS = 14;
 

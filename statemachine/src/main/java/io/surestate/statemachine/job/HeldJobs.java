@@ -21,11 +21,9 @@ public final class HeldJobs {
             return job;
         }
         Job changed = setHeld(txn, job, held, "");
-        String actor = txn.actingPrincipal();
-        boolean byOther = !actor.isEmpty() && !actor.equals(job.getPrincipal());
         if (!held
                 || !byOperator
-                || !byOther
+                || !isByOther(txn, job)
                 || changed.getStatus().getHeldByOperator()
                 || !txn.hasLevel(FeatureLevels.OPERATOR_HOLDS)) {
             return changed;
@@ -33,6 +31,12 @@ public final class HeldJobs {
         JobEdit edit = new JobEdit(txn, changed);
         edit.status().setHeldByOperator(true);
         return edit.commit();
+    }
+
+    /** Returns whether the command is known to come from someone other than the job's owner. */
+    public static boolean isByOther(StateTransaction txn, Job job) {
+        String actor = txn.actingPrincipal();
+        return !actor.isEmpty() && !actor.equals(job.getPrincipal());
     }
 
     static Job setHeld(StateTransaction txn, Job job, boolean held, String why) {

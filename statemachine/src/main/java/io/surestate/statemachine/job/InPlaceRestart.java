@@ -49,6 +49,9 @@ public final class InPlaceRestart {
         StateTransaction branch = txn.branch();
         JobEdit edit = new JobEdit(branch, entry.job());
         edit.transition(JobTransition.KEEP_ALLOCATIONS).getRestartBuilder().addAllSuspectNodes(new TreeSet<>(suspects));
+        if (txn.hasLevel(FeatureLevels.BOUNDED_RESTARTS)) {
+            edit.status().setInPlaceSinceMillis(keptSince(entry.job()));
+        }
         edit.commit();
         keep(branch, entry, released(txn));
         review(branch, uid, nomination -> false);
@@ -100,7 +103,29 @@ public final class InPlaceRestart {
         return txn.hasLevel(FeatureLevels.RESTART_IN_PLACE)
                 && isEnabled(job.getSpec())
                 && !job.getSpec().getHeld()
-                && job.getStatus().getNotBeforeMillis() - txn.timeMillis() <= JobLimits.IN_PLACE_BACKOFF_MILLIS_MAX;
+                && job.getStatus().getNotBeforeMillis() - txn.timeMillis() <= JobLimits.IN_PLACE_BACKOFF_MILLIS_MAX
+                && !hasUsedItsTime(txn, job);
+    }
+
+    /** Returns whether the job would have reached its time limit by its next start, had it not failed since it left the queue. */
+    private static boolean hasUsedItsTime(StateTransaction txn, Job job) {
+        long limit = job.getSpec().getTimeLimitMillis();
+        long nextStart = Math.max(txn.timeMillis(), job.getStatus().getNotBeforeMillis());
+        return txn.hasLevel(FeatureLevels.BOUNDED_RESTARTS) && limit != 0 && nextStart - keptSince(job) >= limit;
+    }
+
+    /** Returns the cluster time from which the time limit counted in the attempt that came from the queue. */
+    private static long keptSince(Job job) {
+        JobStatus status = job.getStatus();
+        if (status.getInPlaceSinceMillis() != 0) {
+            return status.getInPlaceSinceMillis();
+        }
+        // Cluster time may begin at 0, which the field cannot tell from no time.
+        return Math.max(
+                1,
+                status.getExpiresMillis() != 0
+                        ? status.getExpiresMillis() - job.getSpec().getTimeLimitMillis()
+                        : status.getAllocatedClusterMillis());
     }
 
     /** An external scheduler places each attempt itself. */

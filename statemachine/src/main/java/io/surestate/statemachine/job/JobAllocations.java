@@ -107,6 +107,9 @@ public final class JobAllocations {
         JobEdit edit = new JobEdit(txn, entry.job());
         if (!grows) {
             edit.transition(JobTransition.START);
+            if (!entry.state().restartsInPlace()) {
+                edit.status().clearInPlaceSinceMillis();
+            }
         }
         edit.status().setNotBeforeMillis(0).setReason("").clearTermination();
         String uid = entry.job().getUid();

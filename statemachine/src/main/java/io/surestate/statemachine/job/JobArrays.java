@@ -107,6 +107,9 @@ public final class JobArrays {
         if (array.getStatus().getHeldByOperator()) {
             element.getStatusBuilder().setHeldByOperator(true);
         }
+        if (array.getStatus().hasOperatorChanges()) {
+            element.getStatusBuilder().setOperatorChanges(array.getStatus().getOperatorChanges());
+        }
         return element.setName(new ElementName(array.getName(), index).toString())
                 .setTenant(array.getTenant())
                 .setPrincipal(array.getPrincipal())

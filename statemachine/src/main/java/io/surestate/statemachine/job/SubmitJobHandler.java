@@ -100,6 +100,9 @@ public final class SubmitJobHandler {
         JobEdit edit = new JobEdit(txn, job);
         // An element is held as its array is.
         edit.status().setHeldByOperator(request.getStatus().getHeldByOperator());
+        if (request.getStatus().hasOperatorChanges()) {
+            edit.status().setOperatorChanges(request.getStatus().getOperatorChanges());
+        }
         if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             gate(txn, edit, request);
             if (request.getSpec().hasArray()) {

@@ -167,6 +167,59 @@ class MemberBoundsTest {
     }
 
     @Test
+    void anOwnerCannotRaiseWhatAnOperatorHasLowered() {
+        String member = member("lowered");
+        String number = run(member, "slurm sbatch --parsable -t 100 --wrap true");
+        String update = "slurm scontrol update JobId=" + number;
+
+        run(admin, update + " Nice=500");
+        assertThat(refusal(member, update + " Nice=0")).contains("an operator");
+        run(member, update + " TimeLimit=200");
+        run(admin, update + " TimeLimit=2");
+        run(member, update + " Nice=600 TimeLimit=1");
+        run(member, "slurm scancel " + number);
+        run(member, "slurm scontrol requeue " + number);
+        assertThat(refusal(member, update + " TimeLimit=100")).contains("an operator");
+        run(member, update + " Nice=500 TimeLimit=2");
+
+        run(admin, update + " Nice=0 TimeLimit=100");
+    }
+
+    @Test
+    void onlyItsOwnersRequeueCostsAFinishedJobItsPlace() {
+        String member = member("places");
+        String number = run(member, "slurm sbatch --parsable --wrap true");
+
+        run(member, "slurm scancel " + number);
+        run(admin, "slurm scontrol requeue " + number);
+        assertThat(run(member, "job get " + number + " -o yaml")).doesNotContain("requeued:");
+
+        run(member, "slurm scancel " + number);
+        run(member, "slurm scontrol requeue " + number);
+        assertThat(run(member, "job get " + number + " -o yaml")).contains("requeued:");
+    }
+
+    @Test
+    void aLoweredPriorityCoversTheElementsOfAnArray() {
+        String member = member("demoted");
+        run(member, "job run --name part --array 0-3 -- true");
+        run(admin, "job update --tenant demoted part_1 --priority -9");
+        run(member, "job update part --priority -1");
+        assertThat(run(member, "job get part_1 -o yaml")).contains("priority: -9");
+        assertThat(run(member, "job get part_0 -o yaml")).contains("priority: -1");
+
+        String whole = run(member, "slurm sbatch --parsable --array 0-9999%2 --wrap true");
+        run(member, "slurm scancel " + whole + "_0");
+        run(admin, "job update --tenant demoted " + whole + " --priority -9");
+        run(member, "slurm scontrol requeue " + whole + "_0");
+        assertThat(run(member, "job get " + whole + "_0 -o yaml")).contains("priority: -9");
+        for (String id : new String[] {"", "_0", "_1", "_9000"}) {
+            assertThat(refusal(member, "job update " + whole + id + " --priority 0"))
+                    .contains("an operator");
+        }
+    }
+
+    @Test
     void aGracePeriodIsBounded() {
         String member = member("patient");
         run(member, "job run --stop-grace 2m -- true");

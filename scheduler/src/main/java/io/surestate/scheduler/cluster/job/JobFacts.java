@@ -105,10 +105,11 @@ public final class JobFacts {
         return status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
     }
 
-    /** Returns when the job was submitted. For an element, that is when its array was. */
+    /** Returns when the job was submitted. For an element, that is when its array was. A requeue by its owner counts as a submission. */
     public static long queuedSince(Job job) {
         long ofArray = job.getElement().getArrayCreatedMillis();
-        return ofArray != 0 ? ofArray : job.getCreatedMillis();
+        return Math.max(
+                ofArray != 0 ? ofArray : job.getCreatedMillis(), job.getStatus().getRequeuedMillis());
     }
 
     /** Returns how long a gang does no work when it restarts, also to change its size. */

@@ -284,11 +284,14 @@ public final class PendingJobs {
                 .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
         // A job that fails with its time limit may still start with a lower one, so it is never skipped.
         boolean grouped = groups && !TimeLimits.canBeLowered(entry.job().getSpec());
+        // A job that its owner has requeued keeps its turn, so that it passes no earlier job by being smaller.
+        boolean requeued = entry.job().getStatus().getRequeuedMillis() != 0;
         queue.add(
                 queued,
                 grouped ? entry.limited() : JobQueue.NO_GROUP,
                 new NodesOf(entry.requests(), tracker),
-                JobFacts.requiresDomain(entry.job().getSpec())
+                requeued
+                        || JobFacts.requiresDomain(entry.job().getSpec())
                         || (entry.domainWait().isActive() && entry.gang(tracker).domainsMax() > 0));
     }
 

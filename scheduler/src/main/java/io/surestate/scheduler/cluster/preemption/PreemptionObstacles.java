@@ -44,8 +44,13 @@ public final class PreemptionObstacles {
      * What keeps a job from preempting.
      *
      * @param until the timestamp at which the obstacle ends, if it is a minimum run time or the {@code minReady} of a service
+     * @param awaited names what ends then
      */
-    public record Obstacle(String text, OptionalLong until) {}
+    public record Obstacle(String text, OptionalLong until, String awaited) {
+        Obstacle(String text) {
+            this(text, OptionalLong.empty(), "");
+        }
+    }
 
     /** @param tracker is not that of a queue, and follows the state that the answers are about */
     public PreemptionObstacles(UsageTracker tracker) {
@@ -133,7 +138,7 @@ public final class PreemptionObstacles {
         }
 
         private Obstacle lasting(String why) {
-            return new Obstacle("it reclaims nothing, because " + why, OptionalLong.empty());
+            return new Obstacle("it reclaims nothing, because " + why);
         }
 
         private List<PreemptionRights> rightsAt(long time, List<Integer> reclaiming) {
@@ -167,8 +172,9 @@ public final class PreemptionObstacles {
                     ends
                             ? new Obstacle(
                                     text + ", and at the latest at " + Instant.ofEpochSecond(end / 1_000),
-                                    OptionalLong.of(end))
-                            : new Obstacle(text, OptionalLong.empty()));
+                                    OptionalLong.of(end),
+                                    "its wait for the minReady of a service")
+                            : new Obstacle(text));
         }
 
         private Optional<Obstacle> minimumRunTime(PreemptionPlan plan, List<RunningGang> gangs) {
@@ -187,7 +193,8 @@ public final class PreemptionObstacles {
             return Optional.of(new Obstacle(
                     "it cannot preempt until " + Instant.ofEpochSecond(until / 1_000)
                             + ", when the jobs in its way have had their minimum run time",
-                    OptionalLong.of(until)));
+                    OptionalLong.of(until),
+                    "a minimum run time"));
         }
 
         /** Says why a guarantee does not cover the job. */

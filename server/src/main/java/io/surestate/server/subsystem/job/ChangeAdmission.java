@@ -110,7 +110,7 @@ final class ChangeAdmission {
                     .setTenant(target.tenant())
                     .setJob(target.job())
                     .setHold(request.getHold())
-                    .setByOperator(request.getHold() && Authorizer.actsAsOperator())
+                    .setByOperator(Authorizer.actsAsOperator())
                     .setSpecialExit(request.getSpecialExit());
             if (request.hasFromStep()) {
                 command.setFromStep(request.getFromStep());

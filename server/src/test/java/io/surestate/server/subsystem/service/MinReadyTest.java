@@ -174,6 +174,9 @@ class MinReadyTest {
             at.pass(1);
             JobExplanation explanation = Explainer.explain(snapshot.join(), waiting);
             assertThat(explanation.getReason()).containsOnlyOnce("(minReady), and at the latest at ");
+            assertThat(explanation.getWaitsForList())
+                    .anyMatch(cause -> cause.contains("the minReady of a service"))
+                    .noneMatch(cause -> cause.contains("minimum run time"));
         }
 
         at.pass(10);

@@ -35,7 +35,7 @@ final class FinishedRequeue {
     private FinishedRequeue() {}
 
     /** Returns the refusal, if any. The transaction must then be dropped. */
-    static Optional<Outcome> requeue(StateTransaction txn, FinishedJob finished) {
+    static Optional<Outcome> requeue(StateTransaction txn, FinishedJob finished, boolean byOperator) {
         Job job = finished.getJob();
         ClusterMeta meta = txn.state().meta();
         boolean lacksArray = job.hasElement()
@@ -67,7 +67,7 @@ final class FinishedRequeue {
             JobArrays.uncount(txn, job, hadJob);
         }
         if (hadJob) {
-            nextAttempt(txn, job);
+            nextAttempt(txn, job, byOperator);
         }
         return Optional.empty();
     }
@@ -78,7 +78,7 @@ final class FinishedRequeue {
                 .map(array -> LiveJobs.illegal(array, "an array that is not ending"));
     }
 
-    private static void nextAttempt(StateTransaction txn, Job job) {
+    private static void nextAttempt(StateTransaction txn, Job job, boolean byOperator) {
         JobStatus before = job.getStatus();
         JobEdit edit = leaveHistory(txn, job);
         edit.status()
@@ -94,6 +94,10 @@ final class FinishedRequeue {
             edit.job().getSpecBuilder().setHeld(true);
             edit.status().setHeldByOperator(true);
         }
+        if (job.hasElement()) {
+            OperatorOverrides.inherit(edit, JobArrays.arrayOf(txn, job));
+        }
+        RequeueJobHandler.sendToBack(txn, edit, job, byOperator);
         edit.terminate(EndCode.END_CODE_REQUEUED);
         edit.event(JobEventKind.JOB_EVENT_KIND_RESTARTING, "it had finished");
         SubmitJobHandler.addTasks(txn, edit.commit());

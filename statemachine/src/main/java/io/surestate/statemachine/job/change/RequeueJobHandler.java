@@ -44,7 +44,7 @@ public final class RequeueJobHandler {
         Job finished = command.getFinished().getJob();
         StateTransaction branch = txn.branch();
         Outcome outcome = refusal(finished)
-                .or(() -> FinishedRequeue.requeue(branch, command.getFinished()))
+                .or(() -> FinishedRequeue.requeue(branch, command.getFinished(), command.getByOperator()))
                 .orElseGet(() -> LiveJobs.change(
                         branch,
                         finished.getTenant(),
@@ -85,7 +85,7 @@ public final class RequeueJobHandler {
         }
         for (Job member : LiveJobs.members(txn, job)) {
             if (refusal(member).isEmpty()) {
-                requeue(txn, hold(txn, member, command));
+                requeue(txn, hold(txn, member, command), command.getByOperator());
             }
         }
         if (command.hasFromStep()) {
@@ -108,7 +108,28 @@ public final class RequeueJobHandler {
         return edit.commit();
     }
 
-    private static void requeue(StateTransaction txn, Job job) {
+    /**
+     * Takes a job's place in the queue from it, unless an operator requeues another's job. A caller who is no operator also loses the
+     * part of a raised priority that the tenant does not allow.
+     */
+    static void sendToBack(StateTransaction txn, JobEdit edit, Job job, boolean byOperator) {
+        if (!txn.hasLevel(FeatureLevels.OWNER_REQUEUES) || (byOperator && HeldJobs.isByOther(txn, job))) {
+            return;
+        }
+        edit.status().setRequeuedMillis(txn.timestampMillis());
+        if (byOperator || !job.getStatus().getOperatorChanges().getPriorityRaised()) {
+            return;
+        }
+        edit.status().getOperatorChangesBuilder().clearPriorityRaised();
+        int priority = edit.job().getSpec().getPriority();
+        int allowed = txn.state().policy().limits(job.getTenant()).getMaxPriority();
+        if (priority > allowed) {
+            edit.job().getSpecBuilder().setPriority(allowed);
+            edit.event(JobEventKind.JOB_EVENT_KIND_UPDATED, "priority " + priority + " to " + allowed);
+        }
+    }
+
+    private static void requeue(StateTransaction txn, Job job, boolean byOperator) {
         boolean running = JobState.of(job) == JobState.RUNNING;
         if (JobGates.isRemote(job) || (!running && !isTimingOut(job))) {
             return;
@@ -122,6 +143,7 @@ public final class RequeueJobHandler {
                 .setNotBeforeMillis(0)
                 .clearEndCause()
                 .setReason(REASON);
+        sendToBack(txn, edit, job, byOperator);
         edit.terminate(EndCode.END_CODE_REQUEUED);
         edit.event(JobEventKind.JOB_EVENT_KIND_REQUEUED, "");
         edit.commit();

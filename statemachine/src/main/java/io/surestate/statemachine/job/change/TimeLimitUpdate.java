@@ -132,7 +132,7 @@ record TimeLimitUpdate(StateTransaction txn, AmendJob command) {
         return txn.timeMillis() - (since == 0 ? 0 : Math.max(0, txn.timestampMillis() - since));
     }
 
-    private static String describe(long limitMillis) {
+    static String describe(long limitMillis) {
         return limitMillis == 0 ? "none" : Ranges.describe(limitMillis);
     }
 }

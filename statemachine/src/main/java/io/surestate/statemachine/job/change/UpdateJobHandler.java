@@ -122,18 +122,19 @@ public final class UpdateJobHandler {
                 command.hasPriority() && !(command.getMayRaise() && txn.hasLevel(FeatureLevels.OPERATOR_PRIORITY))
                         ? SubmissionLimits.priorityRefusal(limits, job, command.getPriority())
                         : Optional.empty();
-        return priority.or(() -> new TimeLimitUpdate(txn, command).refusal(job, limits));
+        return priority.or(() -> OperatorOverrides.refusal(job, command))
+                .or(() -> new TimeLimitUpdate(txn, command).refusal(job, limits));
     }
 
     private static Outcome amendAll(StateTransaction txn, Job job, AmendJob command) {
         txn.state().elements(job).stream()
                 .map(JobEntry::job)
                 .filter(element -> !JobTimers.isEnding(element) && !LiveJobs.isOutOfReach(txn, element))
-                .forEach(element -> amend(txn, element, command));
-        return Outcomes.job(amend(txn, job, command));
+                .forEach(element -> amend(txn, element, job, OperatorOverrides.allowedFor(element, command)));
+        return Outcomes.job(amend(txn, job, job, command));
     }
 
-    private static Job amend(StateTransaction txn, Job before, AmendJob command) {
+    private static Job amend(StateTransaction txn, Job before, Job target, AmendJob command) {
         Job job =
                 command.hasHeld() ? HeldJobs.request(txn, before, command.getHeld(), command.getByOperator()) : before;
         JobEdit edit = new JobEdit(txn, job);
@@ -143,8 +144,9 @@ public final class UpdateJobHandler {
             edit.job().getSpecBuilder().setPriority(command.getPriority());
             changes.add("priority " + job.getSpec().getPriority() + " to " + command.getPriority());
         }
+        boolean recorded = OperatorOverrides.record(txn, edit, job, target, command);
         if (changes.isEmpty()) {
-            return job;
+            return recorded ? edit.commit() : job;
         }
         edit.job().setGeneration(job.getGeneration() + 1);
         edit.event(JobEventKind.JOB_EVENT_KIND_UPDATED, String.join(", ", changes));
