@@ -70,8 +70,9 @@ public final class ExportedEnvironment {
     /** A job stores text, so a byte that is not UTF-8 has become the replacement character. */
     static void warnOfLostBytes(Map<String, String> variables, List<String> arguments, Submitter submitter) {
         List<String> damaged = Stream.concat(
-                        variables.keySet().stream()
-                                .filter(name -> variables.get(name).contains(REPLACEMENT)),
+                        variables.entrySet().stream()
+                                .filter(variable -> variable.getValue().contains(REPLACEMENT))
+                                .map(Map.Entry::getKey),
                         arguments.stream()
                                 .filter(word -> word.contains(REPLACEMENT))
                                 .map(word -> "an argument"))
