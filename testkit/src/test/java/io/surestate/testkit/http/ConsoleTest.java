@@ -44,7 +44,7 @@ class ConsoleTest {
         ClusterLayout layout = ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
         servers = JvmCluster.start(layout);
         agents = ProcessCluster.of(layout);
-        agents.startAgent("n1", "0", "1Gi");
+        agents.startAgent("n1", "0", "8Gi");
         browser = new Browser(directory);
         api = new Http(layout, 0, "");
         console = new Http(layout, 2, "").url + "/ui";
