@@ -45,7 +45,7 @@ class SchedulerLibraryTest extends SchedulerFixture {
         startServers(1);
         closing(ProcessCluster.of(layout)).startFakeNodes("fakes", "4xnvl72");
         await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 72);
-        String tray = FOREVER + ", resources: {devices: [{kind: GPU, count: 4}]}, count: ";
+        String tray = FOREVER + ", resources: {cpu: 1, memory: 1Gi, devices: [{kind: GPU, count: 4}]}, count: ";
         String wide = submit("wide", "topology: {within: nvlink}", tray + 19);
         String apart = submit("apart", "", tray + "2, topology: {spread: nvlink}");
         String sliced = submit("sliced", "", tray + "32, topology: {sliceTasks: 16, sliceLevel: nvlink}");
