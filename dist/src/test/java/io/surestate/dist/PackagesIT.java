@@ -146,6 +146,12 @@ class PackagesIT {
                 .until(() -> node("systemctl show surestated -p StatusText").contains("leads"));
         await().atMost(SOON).until(() -> node("ssctl node list").contains("READY"));
 
+        // This host has no login service that could name the servers.
+        node("mkdir /etc/systemd/system/surestate-commands.service.d");
+        node(
+                "sh -c 'printf \"%s\\n\" \"[Service]\" ExecStart= \"ExecStart=/usr/bin/surestate-commands --servers 127.0.0.1:7300\""
+                        + " >/etc/systemd/system/surestate-commands.service.d/servers.conf'");
+        node("systemctl daemon-reload");
         node("systemctl enable --now surestate-commands");
         await().atMost(SOON)
                 .until(() -> node("journalctl -u surestate-commands").contains("listening"));
