@@ -113,21 +113,24 @@ public final class JobSeals {
 
     /** Returns the whole spec, in which a group is withheld if this server lacks its key. */
     public JobSpec open(JobSpec stored) {
-        JobSpec spec = stored;
-        for (int i = 0; i < stored.getGroupsCount(); i++) {
-            spec = stored.getGroups(i).hasSealed() ? open(spec, i) : spec;
+        if (stored.getGroupsList().stream().noneMatch(TaskGroup::hasSealed)) {
+            return stored;
         }
-        return spec;
-    }
-
-    private JobSpec open(JobSpec spec, int position) {
-        TaskGroup group = spec.getGroups(position);
-        Optional<JobSpec> parts = decrypt(group);
-        TaskGroup shown = parts.map(found -> PrivateParts.joined(group, found.getGroups(0)))
-                .orElseGet(() -> PrivateParts.withheld(group));
-        return PrivateParts.withReason(
-                spec.toBuilder().setGroups(position, shown).build(),
-                parts.map(found -> found.getClassification().getReason()).orElse(""));
+        JobSpec.Builder spec = stored.toBuilder();
+        String reason = "";
+        for (int i = 0; i < stored.getGroupsCount(); i++) {
+            TaskGroup group = stored.getGroups(i);
+            if (group.hasSealed()) {
+                Optional<JobSpec> parts = decrypt(group);
+                spec.setGroups(
+                        i,
+                        parts.map(found -> PrivateParts.joined(group, found.getGroups(0)))
+                                .orElseGet(() -> PrivateParts.withheld(group)));
+                reason = parts.map(found -> found.getClassification().getReason())
+                        .orElse("");
+            }
+        }
+        return PrivateParts.withReason(spec.build(), reason);
     }
 
     private Optional<JobSpec> decrypt(TaskGroup stored) {
