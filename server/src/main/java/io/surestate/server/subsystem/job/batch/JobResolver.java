@@ -33,15 +33,29 @@ public record JobResolver(StateView view, String tenant) {
      * they are.
      */
     public String preferringOwn(String id, Visibility visibility) {
-        if (!visibility.isMember() || visibility.isWholePortal()) {
+        if (!hasOwnNames(visibility)) {
             return id;
         }
         String name = ElementName.parse(id).map(ElementName::array).orElse(id);
         return find(name)
-                .filter(found -> found.getName().equals(name) && !visibility.owns(found.getPrincipal()))
-                .flatMap(other -> newestFinished(name, visibility.caller().getPrincipal()))
+                .flatMap(found -> ownNamesake(name, found, visibility))
                 .map(own -> own.getUid() + id.substring(name.length()))
                 .orElse(id);
+    }
+
+    /** As above, for the job that {@link #find} has returned for a name. */
+    Job preferringOwn(String name, Job found, Visibility visibility) {
+        return ownNamesake(name, found, visibility).orElse(found);
+    }
+
+    private static boolean hasOwnNames(Visibility visibility) {
+        return visibility.isMember() && !visibility.isWholePortal();
+    }
+
+    private Optional<Job> ownNamesake(String name, Job found, Visibility visibility) {
+        return hasOwnNames(visibility) && found.getName().equals(name) && !visibility.owns(found.getPrincipal())
+                ? newestFinished(name, visibility.caller().getPrincipal())
+                : Optional.empty();
     }
 
     private Optional<Job> newestFinished(String name, String owner) {

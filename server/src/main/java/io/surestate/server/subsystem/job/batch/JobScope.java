@@ -86,12 +86,14 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
             return JobResolver.byUid(view, padded).filter(job -> JobGates.isSentBy(job, origin));
         }
         JobResolver own = new JobResolver(view, tenant);
-        String id = own.preferringOwn(JobNumbers.unpadded(padded), visibility);
+        String id = JobNumbers.unpadded(padded);
         String head = head(id);
         String index = id.substring(head.length());
         return JobResolver.byUid(view, head)
                 .filter(this::isVisible)
-                .or(() -> own.find(head).filter(this::isVisible))
+                .or(() -> own.find(head)
+                        .map(found -> own.preferringOwn(head, found, visibility))
+                        .filter(this::isVisible))
                 .or(() -> numbered(view, head).filter(this::isVisible).findFirst())
                 .or(() -> Optional.of(namesakes(view, head))
                         .filter(jobs -> jobs.size() == 1)
@@ -100,7 +102,9 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
                         ? Optional.of(job)
                         : new JobResolver(view, job.getTenant()).find(job.getUid() + index))
                 // An element may outlast its array in history.
-                .or(() -> index.isEmpty() ? Optional.empty() : own.find(id).filter(this::isVisible));
+                .or(() -> index.isEmpty()
+                        ? Optional.empty()
+                        : own.find(own.preferringOwn(id, visibility)).filter(this::isVisible));
     }
 
     /** Whether the id is the name or uid of a live job of the tenant, which apply finds by itself. */
