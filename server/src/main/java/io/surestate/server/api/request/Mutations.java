@@ -14,6 +14,7 @@ import io.surestate.api.v1.Role;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
+import io.surestate.log.v1.RequestOutcome;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.LevelGuard;
@@ -30,6 +31,7 @@ import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.decision.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -63,7 +65,8 @@ public final class Mutations {
      * The command for a validated request.
      *
      * @param tenant under which the request id is kept; the command acts on it unless it names another
-     * @param command has a fingerprint only if a hash of the request must not be stored
+     * @param fingerprints is empty unless a plain hash of the request must not be stored. The first is stored, and the others are those
+     *     that an earlier attempt may have had, under another key or feature level.
      * @param refusal why a request that was not decided yet is not even proposed, given a state; empty = it is
      */
     public record Mutation<Q extends Message, R>(
@@ -72,7 +75,18 @@ public final class Mutations {
             String tenant,
             Envelope.Builder command,
             Function<StateView, Optional<Refused>> refusal,
-            Function<CommandOutcome, R> reply) {
+            Function<CommandOutcome, R> reply,
+            List<ByteString> fingerprints) {
+        public Mutation(
+                MethodDescriptor<Q, R> method,
+                Q request,
+                String tenant,
+                Envelope.Builder command,
+                Function<StateView, Optional<Refused>> refusal,
+                Function<CommandOutcome, R> reply) {
+            this(method, request, tenant, command, refusal, reply, List.of());
+        }
+
         /** One that is proposed in any state. */
         public Mutation(
                 MethodDescriptor<Q, R> method,
@@ -81,6 +95,10 @@ public final class Mutations {
                 Envelope.Builder command,
                 Function<CommandOutcome, R> reply) {
             this(method, request, tenant, command, state -> Optional.empty(), reply);
+        }
+
+        public Mutation<Q, R> withFingerprints(List<ByteString> keyed) {
+            return new Mutation<>(method, request, tenant, command, refusal, reply, keyed);
         }
     }
 
@@ -109,7 +127,7 @@ public final class Mutations {
                 .or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
                         ? reads.linearizable().thenApply(Callers.bound(view -> validate(view, refusal, envelope)))
-                        : decide(withIdentity(command, header, ask), refusal))
+                        : decide(withIdentity(command, header, ask), ask.fingerprints(), refusal))
                 .thenApply(done -> ask.reply().apply(accepted(done)));
     }
 
@@ -128,9 +146,18 @@ public final class Mutations {
         if (!leader.leading()) {
             return leader.unary(method, request);
         }
-        return withoutQuorumRead(view -> Optional.of(view).filter(isKnown).map(ask))
+        // Before the first entry, a command would be prepared without the feature level at which it is then applied.
+        Function<StateView, Mutation<Q, R>> prepare = view -> ask.apply(initialised(view));
+        return withoutQuorumRead(view -> Optional.of(view).filter(isKnown).map(prepare))
                 .map(this::submit)
-                .orElseGet(() -> reads.linearizable().thenCompose(Callers.bound(view -> submit(ask.apply(view)))));
+                .orElseGet(() -> reads.linearizable().thenCompose(Callers.bound(view -> submit(prepare.apply(view)))));
+    }
+
+    private static StateView initialised(StateView view) {
+        if (!view.state().initialised()) {
+            throw Refused.notInitialised();
+        }
+        return view;
     }
 
     /**
@@ -161,8 +188,27 @@ public final class Mutations {
         }
     }
 
-    private CompletableFuture<CommandOutcome> decide(Envelope command, Function<StateView, Optional<Refused>> refusal) {
-        return propose(command, refusal).thenApply(done -> atFirst(command, done));
+    private CompletableFuture<CommandOutcome> decide(
+            Envelope command, List<ByteString> fingerprints, Function<StateView, Optional<Refused>> refusal) {
+        Envelope proposed = asStored(command, fingerprints);
+        return propose(proposed, refusal)
+                .thenCompose(Callers.bound(done ->
+                        // An earlier attempt may have been in flight, and be known only now.
+                        asStored(proposed, fingerprints).getFingerprint().equals(proposed.getFingerprint())
+                                ? CompletableFuture.completedFuture(atFirst(proposed, done))
+                                : decide(proposed, fingerprints, refusal)));
+    }
+
+    /** Gives a repeated request the fingerprint under which its outcome is stored. */
+    private Envelope asStored(Envelope command, List<ByteString> fingerprints) {
+        return reads.newest()
+                .state()
+                .requests()
+                .outcome(command.getRequest())
+                .map(RequestOutcome::getFingerprint)
+                .filter(fingerprints::contains)
+                .map(stored -> command.toBuilder().setFingerprint(stored).build())
+                .orElse(command);
     }
 
     /** A request that was decided before gets that revision too: a watch from there on misses nothing of what it did. */
@@ -216,17 +262,18 @@ public final class Mutations {
     }
 
     private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Mutation<?, ?> ask) {
-        if (!reads.newest().state().initialised()) {
-            // The clock is not seeded yet: an expiry from it would have passed if the first entry is applied meanwhile.
-            throw Refused.notInitialised();
-        }
+        // Before the first entry the clock is not seeded, so an expiry from it would have passed when the command is
+        // applied.
+        initialised(reads.newest());
         long now = clock.millis();
         long expires =
                 header.getExpiresMillis() == 0 ? now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
         Problems.range("header.expiresMillis (cluster time)", expires, 1, now + ApiLimits.REQUEST_TTL_MILLIS_MAX);
         return command.setRequest(key(ask.tenant(), header.getRequestId()))
                 .setFingerprint(
-                        command.getFingerprint().isEmpty() ? fingerprint(ask.request()) : command.getFingerprint())
+                        ask.fingerprints().isEmpty()
+                                ? fingerprint(ask.request())
+                                : ask.fingerprints().getFirst())
                 .setExpiresMillis(expires)
                 .build();
     }
@@ -247,7 +294,7 @@ public final class Mutations {
         return done;
     }
 
-    public static RequestHeader header(Message request) {
+    private static RequestHeader header(Message request) {
         return (RequestHeader) request.getField(headerField(request));
     }
 

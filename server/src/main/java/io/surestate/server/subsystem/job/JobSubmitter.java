@@ -92,9 +92,7 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 JobsGrpc.getSubmitJobMethod(),
                 request,
                 tenant,
-                Envelope.newBuilder()
-                        .setFingerprint(submissions.seals().fingerprint(applied.state(), tenant, request))
-                        .setSubmitJob(SubmitJob.newBuilder().setJob(job)),
+                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(job)),
                 Callers.bound(view -> review.refusal()
                         .or(() -> PriorityAdmission.refusal(view.state(), job.getTenant(), priority))
                         .or(() -> submissions.refusal(view, job, request.getAllowFuture()))),
@@ -103,6 +101,7 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                         .setJob(done.revision() == 0 ? job : done.outcome().getJob())
                         .setRevision(done.revision())
                         .addAllWarnings(review.warnings())
-                        .build());
+                        .build(),
+                submissions.seals().fingerprints(applied.state(), request));
     }
 }

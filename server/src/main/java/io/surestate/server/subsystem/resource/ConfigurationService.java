@@ -98,17 +98,20 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         List<ConfigResource> admitted = admission.admit(
                 ResourceAccess.inTenant(resources, request.getHeader().getTenant()));
         if (admitted.stream().noneMatch(ConfigResource::hasService)) {
-            return put(request, admitted, Envelope.newBuilder());
+            return mutations.submit(put(request, admitted));
         }
-        return reads.linearizable()
-                .thenCompose(Callers.bound(view -> put(
-                        request,
-                        stored(view, resources, admitted, request.getHeader().getValidateOnly()),
-                        Envelope.newBuilder()
-                                .setFingerprint(seals.fingerprint(
-                                        view.state(),
-                                        Authorizer.tenant(request.getHeader().getTenant()),
-                                        request)))));
+        return mutations.submit(
+                ConfigurationGrpc.getApplyResourcesMethod(),
+                request,
+                view -> false,
+                view -> put(
+                                request,
+                                stored(
+                                        view,
+                                        resources,
+                                        admitted,
+                                        request.getHeader().getValidateOnly()))
+                        .withFingerprints(seals.fingerprints(view.state(), request)));
     }
 
     /** Returns the admitted objects in the form in which they are stored. */
@@ -119,15 +122,16 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 view, given, admitted.stream().map(services::seal).toList());
     }
 
-    private CompletableFuture<ChangeResourcesResponse> put(
-            ApplyResourcesRequest request, List<ConfigResource> admitted, Envelope.Builder command) {
+    private Mutations.Mutation<ApplyResourcesRequest, ChangeResourcesResponse> put(
+            ApplyResourcesRequest request, List<ConfigResource> admitted) {
         return change(
                 ConfigurationGrpc.getApplyResourcesMethod(),
                 request,
                 Authorizer.tenant(request.getHeader().getTenant()),
-                command.setPutResources(PutResources.newBuilder()
-                        .addAllResources(ResourceAccess.withLogin(admitted))
-                        .addAllExpected(ResourceAdmission.expected(request.getExpectedList()))),
+                Envelope.newBuilder()
+                        .setPutResources(PutResources.newBuilder()
+                                .addAllResources(ResourceAccess.withLogin(admitted))
+                                .addAllExpected(ResourceAdmission.expected(request.getExpectedList()))),
                 admitted.stream()
                         .map(resource -> ResourceRef.newBuilder()
                                 .setKind(ConfigResources.kind(resource))
@@ -160,15 +164,15 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 .toList());
         DeleteResources.Builder command =
                 DeleteResources.newBuilder().addAllResources(references).setIgnoreMissing(request.getIgnoreMissing());
-        return change(
+        return mutations.submit(change(
                 ConfigurationGrpc.getDeleteResourcesMethod(),
                 request,
                 Authorizer.tenantOfRequest(request.getHeader().getTenant()),
                 Envelope.newBuilder().setDeleteResources(command),
-                references);
+                references));
     }
 
-    private <Q extends Message> CompletableFuture<ChangeResourcesResponse> change(
+    private <Q extends Message> Mutations.Mutation<Q, ChangeResourcesResponse> change(
             MethodDescriptor<Q, ChangeResourcesResponse> method,
             Q request,
             String tenant,
@@ -183,7 +187,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 .flatMap(object -> ResourceKinds.named(object.getKind()).stream())
                 .mapToInt(ResourceKind::level)
                 .reduce(ResourceKinds.levelOf(put), Math::max);
-        return mutations.submit(new Mutations.Mutation<>(
+        return new Mutations.Mutation<>(
                 method,
                 request,
                 tenant,
@@ -208,7 +212,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                         }
                     }
                     return response.build();
-                }));
+                });
     }
 
     /** Whoever changes what a service runs becomes its owner. */

@@ -8,7 +8,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Sealed;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.log.v1.RequestOutcome;
 import io.surestate.scheduler.learning.JobKind;
 import io.surestate.server.api.PrivateParts;
 import io.surestate.server.api.Problems;
@@ -162,22 +161,12 @@ public final class JobSeals {
         return Optional.empty();
     }
 
-    /**
-     * Returns the fingerprint of a request that has something to seal. A repeated request gets the one that it had, also if the key or the
-     * feature level has changed since.
-     */
-    public ByteString fingerprint(ClusterState state, String tenant, Message request) {
+    /** Returns the fingerprints of a request that has something to seal: under each key and without one, with the present one first. */
+    public List<ByteString> fingerprints(ClusterState state, Message request) {
         ByteString plain = Mutations.fingerprint(request);
-        List<ByteString> possible = Stream.concat(
-                        keyFile.keys().filter(any -> isOn(state)).stream()
-                                .flatMap(file -> file.jobKeys().values().stream())
-                                .map(key -> key.fingerprint(plain)),
-                        Stream.of(plain))
-                .toList();
-        return state.requests()
-                .outcome(Mutations.key(tenant, Mutations.header(request).getRequestId()))
-                .map(RequestOutcome::getFingerprint)
-                .filter(possible::contains)
-                .orElse(possible.getFirst());
+        Stream<ByteString> keyed = keyFile.keys().filter(any -> isOn(state)).stream()
+                .flatMap(file -> file.jobKeys().values().stream())
+                .map(key -> key.fingerprint(plain));
+        return Stream.concat(keyed, Stream.of(plain)).toList();
     }
 }

@@ -95,10 +95,12 @@ final class Keyring {
                 .flatMap(plain -> Ciphers.parse(SecretValues.parser(), plain));
     }
 
-    /** Recognizes a repeated request. A plain hash would let a reader of the log test guesses of the value. */
-    ByteString fingerprint(SecretValues values) {
-        return ByteString.copyFrom(
-                Ciphers.hmac(derive(primary(), "fingerprint"), values.toByteArray()), 0, FINGERPRINT_BYTES);
+    /** Returns what recognizes a repeated request, under each key. A plain hash would let a reader of the log test guesses of the value. */
+    List<ByteString> fingerprints(SecretValues values) {
+        return keys.values().stream()
+                .map(key -> ByteString.copyFrom(
+                        Ciphers.hmac(derive(key, "fingerprint"), values.toByteArray()), 0, FINGERPRINT_BYTES))
+                .toList();
     }
 
     private static String contextOf(Secret secret) {

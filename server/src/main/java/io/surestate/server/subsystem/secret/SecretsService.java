@@ -79,18 +79,19 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
             return mutations.submit(SecretsGrpc.getSetSecretMethod(), request, view -> true, view -> {
                 Keyring keys = keyFile.require();
                 return new Mutations.Mutation<>(
-                        SecretsGrpc.getSetSecretMethod(),
-                        request,
-                        tenant,
-                        Envelope.newBuilder()
-                                .setFingerprint(keys.fingerprint(values))
-                                .setPutResources(PutResources.newBuilder()
-                                        .addResources(ResourceKinds.SECRET.wrap(keys.encrypt(secret, values)))),
-                        done -> SetSecretResponse.newBuilder()
-                                .setCreated(done.outcome().getResources().getActions(0)
-                                        == ResourceAction.RESOURCE_ACTION_CREATED)
-                                .setRevision(done.revision())
-                                .build());
+                                SecretsGrpc.getSetSecretMethod(),
+                                request,
+                                tenant,
+                                Envelope.newBuilder()
+                                        .setPutResources(PutResources.newBuilder()
+                                                .addResources(ResourceKinds.SECRET.wrap(keys.encrypt(secret, values)))),
+                                done -> SetSecretResponse.newBuilder()
+                                        .setCreated(
+                                                done.outcome().getResources().getActions(0)
+                                                        == ResourceAction.RESOURCE_ACTION_CREATED)
+                                        .setRevision(done.revision())
+                                        .build())
+                        .withFingerprints(keys.fingerprints(values));
             });
         });
     }

@@ -3,6 +3,7 @@ package io.surestate.server.api.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobsGrpc;
@@ -23,16 +24,22 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader may prepare a mutation on its applied view only where that view cannot mislead it. */
 class MutationsTest {
     private final LoneServer server = LoneServer.leading();
-    private final Mutations mutations = new Mutations(
-            server.core().commit(),
-            server.core().clock(),
-            new LeaderCalls(server.log(), "s1", null),
-            new Reads(server.core().applyLoop().views(), server.core().readIndex()),
-            new StateMemoryLimit(1L << 30));
+    private final Mutations mutations = mutationsOf(server);
+
+    private static Mutations mutationsOf(LoneServer server) {
+        return new Mutations(
+                server.core().commit(),
+                server.core().clock(),
+                new LeaderCalls(server.log(), "s1", null),
+                new Reads(server.core().applyLoop().views(), server.core().readIndex()),
+                new StateMemoryLimit(1L << 30));
+    }
 
     @Test
     void anOrdinaryMutationNeedsNoQuorumRead() throws Exception {
@@ -79,6 +86,39 @@ class MutationsTest {
                         refused -> assertThat(refused.detail().getRetryable()).isTrue());
     }
 
+    @Test
+    void nothingIsPreparedBeforeTheClusterHasItsFeatureLevel() throws Exception {
+        LoneServer blank = new LoneServer();
+        blank.log().lead(1);
+        List<Boolean> initialised = new ArrayList<>();
+
+        CompletableFuture<SubmitJobResponse> reply = submit(
+                mutationsOf(blank),
+                List.of(),
+                view -> initialised.add(view.state().initialised()));
+        blank.settle();
+
+        assertThat(reply).isDone();
+        assertThat(initialised).doesNotContain(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRetryIsRecognizedAfterTheKeyHasChanged(boolean firstIsApplied) throws Exception {
+        CompletableFuture<SubmitJobResponse> first = submit(mutations, List.of("old"), view -> {});
+        if (firstIsApplied) {
+            server.settle();
+        }
+        CompletableFuture<SubmitJobResponse> retry = submit(mutations, List.of("new", "old"), view -> {});
+        CompletableFuture<SubmitJobResponse> other = submit(mutations, List.of("other new", "other old"), view -> {});
+        server.settle();
+
+        assertThat(retry.join().getJob().getUid())
+                .isEqualTo(first.join().getJob().getUid());
+        assertThat(server.state().jobs()).hasSize(1);
+        assertThatThrownBy(other::join).hasMessageContaining("another body");
+    }
+
     private static void requireAJob(StateView view) {
         if (view.state().jobs().stream().findAny().isEmpty()) {
             throw Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, "job: first");
@@ -86,6 +126,11 @@ class MutationsTest {
     }
 
     private CompletableFuture<SubmitJobResponse> submit(Consumer<StateView> lookUp) throws Exception {
+        return submit(mutations, List.of(), lookUp);
+    }
+
+    private static CompletableFuture<SubmitJobResponse> submit(
+            Mutations mutations, List<String> fingerprints, Consumer<StateView> lookUp) throws Exception {
         SubmitJobRequest request = SubmitJobRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setRequestId("request"))
                 .build();
@@ -93,13 +138,16 @@ class MutationsTest {
                 .call(() -> mutations.submit(JobsGrpc.getSubmitJobMethod(), request, view -> true, view -> {
                     lookUp.accept(view);
                     return new Mutations.Mutation<>(
-                            JobsGrpc.getSubmitJobMethod(),
-                            request,
-                            "default",
-                            submission("second"),
-                            done -> SubmitJobResponse.newBuilder()
-                                    .setJob(done.outcome().getJob())
-                                    .build());
+                                    JobsGrpc.getSubmitJobMethod(),
+                                    request,
+                                    "default",
+                                    submission("second"),
+                                    done -> SubmitJobResponse.newBuilder()
+                                            .setJob(done.outcome().getJob())
+                                            .build())
+                            .withFingerprints(fingerprints.stream()
+                                    .map(ByteString::copyFromUtf8)
+                                    .toList());
                 }));
     }
 

@@ -41,9 +41,11 @@ class KeyFileTest {
                         stored.toBuilder().clearCiphertext(),
                         stored.toBuilder().setCiphertext(ByteString.copyFrom(flipped))))
                 .allSatisfy(changed -> assertThat(keys.decrypt(changed.build())).isEmpty());
-        assertThat(keys.fingerprint(VALUES))
-                .isEqualTo(Keyring.parse(OLD).fingerprint(VALUES))
-                .isNotEqualTo(Keyring.parse(NEW).fingerprint(VALUES));
+        assertThat(Keyring.parse(NEW + OLD).fingerprints(VALUES))
+                .doesNotHaveDuplicates()
+                .containsExactly(
+                        Keyring.parse(NEW).fingerprints(VALUES).getFirst(),
+                        keys.fingerprints(VALUES).getFirst());
     }
 
     @Test
