@@ -42,6 +42,7 @@ import io.surestate.server.subsystem.endpoints.EndpointsSubsystem;
 import io.surestate.server.subsystem.job.FailureOutputs;
 import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.JobSubsystem;
+import io.surestate.server.subsystem.job.NodeShareCache;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.maintenance.MaintenanceSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
@@ -159,8 +160,8 @@ public final class ServerAssembly implements AutoCloseable {
         SecretSubsystem secrets = new SecretSubsystem(
                 server, core.agents(), Optional.ofNullable(config.secretKeyFile()), config.auth() != null);
         core.scheduling().setMissingKey(secrets.seals()::missingKey);
-        JobSubmissions submissions =
-                new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit, secrets.seals());
+        JobSubmissions submissions = new JobSubmissions(
+                new Feasibility(DefaultScheduler.probing()), new NodeShareCache(), this::admit, secrets.seals());
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         RemoteJobs remote = new RemoteJobs(regions);

@@ -231,7 +231,12 @@ public final class ClusterState {
 
     /** Returns the names under which people see the topology domains. They are for display, so apply must not read them. */
     public ShortNames shortNames() {
-        return nodes.shortNames().of(nodes());
+        return nodes.inventory().shortNames().of(nodes());
+    }
+
+    /** Returns the identity of the nodes' hardware. It differs between servers, so apply must not read it. */
+    public Inventory inventory() {
+        return nodes.inventory();
     }
 
     /** Returns the cordoned nodes by name. */

@@ -31,7 +31,7 @@ record NodeTable(
         ConsumableTable ofCluster,
         int allocations,
         long bytes,
-        ShortNamesCache shortNames) {
+        Inventory inventory) {
     static final NodeTable EMPTY = new NodeTable(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -43,7 +43,7 @@ record NodeTable(
             ConsumableTable.NONE,
             0,
             0,
-            new ShortNamesCache());
+            new Inventory());
 
     Optional<NodeEntry> node(String name) {
         return Optional.ofNullable(byName.get(name));
@@ -67,7 +67,7 @@ record NodeTable(
                 changed,
                 allocations,
                 bytes,
-                shortNames);
+                inventory);
     }
 
     NodeTable with(Node node) {
@@ -88,8 +88,7 @@ record NodeTable(
                 bytes
                         + HeapSize.ofEntity(node)
                         - before.map(known -> HeapSize.ofEntity(known.node())).orElse(0L),
-                before.map(known -> shortNames.after(known.node().getSpec(), node.getSpec()))
-                        .orElseGet(ShortNamesCache::new));
+                before.map(known -> inventory.after(known.node(), node)).orElseGet(Inventory::new));
     }
 
     private static TreePSet<String> with(TreePSet<String> names, String name, boolean isOne) {
@@ -118,7 +117,7 @@ record NodeTable(
                 ofCluster,
                 allocations,
                 bytes - HeapSize.ofEntity(entry.node()),
-                new ShortNamesCache());
+                new Inventory());
     }
 
     NodeTable with(Allocation allocation) {
@@ -135,7 +134,7 @@ record NodeTable(
                 before.map(ofCluster::minus).orElse(ofCluster).plus(allocation),
                 allocations + (before.isPresent() ? 0 : 1),
                 bytes,
-                shortNames);
+                inventory);
     }
 
     /** Adds all stored allocations of one node. */
@@ -157,7 +156,7 @@ record NodeTable(
                 consumables,
                 allocations + stored.size(),
                 bytes,
-                shortNames);
+                inventory);
     }
 
     NodeTable without(Allocation allocation) {
@@ -174,6 +173,6 @@ record NodeTable(
                 ofCluster.minus(live),
                 allocations - 1,
                 bytes,
-                shortNames);
+                inventory);
     }
 }

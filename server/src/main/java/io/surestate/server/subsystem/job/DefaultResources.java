@@ -47,6 +47,7 @@ final class DefaultResources {
 
     private final ClusterState state;
     private final Feasibility feasibility;
+    private final NodeShareCache shares;
     private final Job job;
     private final UnaryOperator<Job> withClasses;
     private final List<Defaults> groups;
@@ -60,9 +61,15 @@ final class DefaultResources {
     private record Defaults(long millicores, long memoryBytes, boolean perCore, boolean fixedMemory) {}
 
     private DefaultResources(
-            ClusterState state, Feasibility feasibility, Job job, UnaryOperator<Job> withClasses, boolean learns) {
+            ClusterState state,
+            Feasibility feasibility,
+            NodeShareCache shares,
+            Job job,
+            UnaryOperator<Job> withClasses,
+            boolean learns) {
         this.state = state;
         this.feasibility = feasibility;
+        this.shares = shares;
         this.job = job;
         this.withClasses = withClasses;
         List<JobClass> partitions = partitions();
@@ -76,18 +83,24 @@ final class DefaultResources {
      *
      * @param withClasses gives a job its classes, or throws {@link Refused}
      */
-    static Job beforeLearning(ClusterState state, Feasibility feasibility, Job job, UnaryOperator<Job> withClasses) {
+    static Job beforeLearning(
+            ClusterState state,
+            Feasibility feasibility,
+            NodeShareCache shares,
+            Job job,
+            UnaryOperator<Job> withClasses) {
         return leavesOutAny(job)
-                ? new DefaultResources(state, feasibility, job, withClasses, true).largest()
+                ? new DefaultResources(state, feasibility, shares, job, withClasses, true).largest()
                 : withClasses.apply(job);
     }
 
     /** Fills in the amounts of which nothing has been learned yet. */
-    static Job afterLearning(ClusterState state, Feasibility feasibility, Job job) {
+    static Job afterLearning(ClusterState state, Feasibility feasibility, NodeShareCache shares, Job job) {
         if (!leavesOutAny(job)) {
             return job;
         }
-        Job.Builder filled = new DefaultResources(state, feasibility, job, same -> same, false).largest().toBuilder();
+        Job.Builder filled =
+                new DefaultResources(state, feasibility, shares, job, same -> same, false).largest().toBuilder();
         filled.getSpecBuilder().getGroupsBuilderList().stream()
                 .filter(TaskGroup.Builder::hasSizing)
                 .forEach(group -> group.getSizingBuilder().setGranted(TaskSizes.of(group.getResources())));
@@ -126,11 +139,12 @@ final class DefaultResources {
         Resources request = group.getResources();
         List<AutoSize> learned =
                 learns && AutoSizer.obstacle(job.getSpec(), group).isEmpty() ? request.getAutoList() : List.of();
-        NodeShares nodes = new NodeShares(state, group, partitions);
         List<DeviceRequest> accelerators = request.getDevicesList().stream()
                 .filter(NodeShares::isAccelerator)
                 .toList();
-        Optional<Share> share = accelerators.isEmpty() ? Optional.empty() : nodes.ofAccelerators();
+        Optional<Share> share = accelerators.isEmpty()
+                ? Optional.empty()
+                : shares.smallest(state, NodeShares.Request.ofAccelerators(state, group, partitions));
 
         long millicores = 0;
         if (request.getCpuMillicores() == 0 && (share.isPresent() || !learned.contains(AutoSize.AUTO_SIZE_CPU))) {
@@ -149,7 +163,10 @@ final class DefaultResources {
         }
         long bytes = share.map(Share::memoryBytes)
                 .orElseGet(() -> Math.min(
-                        MEMORY_PER_CORE, nodes.ofCore().map(Share::memoryBytes).orElse(MEMORY_PER_CORE)));
+                        MEMORY_PER_CORE,
+                        shares.smallest(state, NodeShares.Request.ofCore(group, partitions))
+                                .map(Share::memoryBytes)
+                                .orElse(MEMORY_PER_CORE)));
         return new Defaults(millicores, Math.max(1, bytes), share.isEmpty(), false);
     }
 

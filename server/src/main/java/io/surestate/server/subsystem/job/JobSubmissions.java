@@ -26,7 +26,8 @@ import java.util.function.BiFunction;
  *
  * @param subsystems lets the other subsystems complete or refuse a job
  */
-public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, Job, Job> subsystems, JobSeals seals) {
+public record JobSubmissions(
+        Feasibility feasibility, NodeShareCache shares, BiFunction<ClusterState, Job, Job> subsystems, JobSeals seals) {
     /** Checks what needs no state. */
     public static Job admit(Job request, String tenant, String principal) {
         if (request.getSpec().getJobClass().equals(JobClasses.NONE)) {
@@ -64,13 +65,13 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
         Job resolved = NetworkAdmission.admit(
                 state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
         Job learned = subsystems.apply(state, withResources(state, resolved));
-        Job sized = DefaultResources.afterLearning(state, feasibility, learned);
+        Job sized = DefaultResources.afterLearning(state, feasibility, shares, learned);
         return seals.seal(state, StatedRequests.record(state.meta(), resolved, sized));
     }
 
     /** As {@link #withDefaults}, and with the cores and memory that the job neither states nor wants learned. */
     public Job withResources(ClusterState state, Job job) {
-        return DefaultResources.beforeLearning(state, feasibility, job, sized -> withDefaults(state, sized));
+        return DefaultResources.beforeLearning(state, feasibility, shares, job, sized -> withDefaults(state, sized));
     }
 
     /** Gives the job its classes and its default time limit. */

@@ -13,28 +13,60 @@ import io.surestate.statemachine.ledger.DeviceMatch;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Measures the part of a node that goes with a task's accelerators, or with one core. Where the nodes that the task could get differ, it is
- * the smallest, so that a default keeps no job from a node. Immutable.
+ * the smallest, so that a default keeps no job from a node. Pure.
  */
 final class NodeShares {
     private static final int WHOLE_MILLI = 1_000;
     private static final int MEBIBYTE_SHIFT = 20;
 
-    private final List<Resources> requests;
-    private final List<NodeEntry> nodes = new ArrayList<>();
+    private NodeShares() {}
+
+    /**
+     * Holds all that the share of a task depends on, apart from the nodes.
+     *
+     * @param needs has only the group's selector and pools, and the cores and memory that it states
+     * @param accelerators has the alternatives of the task's accelerators, or is absent for the share of one core
+     * @param partitions are those that the job names, and none if it may use any node
+     */
+    record Request(TaskGroup needs, Optional<List<Resources>> accelerators, List<String> partitions) {
+        static Request ofCore(TaskGroup group, List<JobClass> partitions) {
+            return new Request(needs(group), Optional.empty(), names(partitions));
+        }
+
+        static Request ofAccelerators(ClusterState state, TaskGroup group, List<JobClass> partitions) {
+            return new Request(
+                    needs(group),
+                    Optional.of(state.accelerators().alternatives(group.getResources())),
+                    names(partitions));
+        }
+
+        private static TaskGroup needs(TaskGroup group) {
+            return TaskGroup.newBuilder()
+                    .addAllNodeSelector(group.getNodeSelectorList())
+                    .addAllPools(group.getPoolsList())
+                    .setResources(Resources.newBuilder()
+                            .setCpuMillicores(group.getResources().getCpuMillicores())
+                            .setMemoryBytes(group.getResources().getMemoryBytes()))
+                    .build();
+        }
+
+        private static List<String> names(List<JobClass> partitions) {
+            return partitions.stream().map(JobClass::getName).toList();
+        }
+    }
 
     /** A part of a node. */
     record Share(long millicores, long memoryBytes) {
         private static Share of(NodeEntry node, long part, long whole) {
-            long mebibytes = node.usage().capacityMemoryBytes() >> MEBIBYTE_SHIFT;
-            return new Share(
-                    node.usage().capacityCoreMilli() * part / whole, (mebibytes * part / whole) << MEBIBYTE_SHIFT);
+            long mebibytes = node.capacity().memoryBytes() >> MEBIBYTE_SHIFT;
+            return new Share(NodeShares.millicores(node) * part / whole, (mebibytes * part / whole) << MEBIBYTE_SHIFT);
         }
 
         private Share least(Share other) {
@@ -46,29 +78,31 @@ final class NodeShares {
         }
     }
 
-    /** @param partitions are those that the job names, and none if it may use any node */
-    NodeShares(ClusterState state, TaskGroup group, List<JobClass> partitions) {
-        this.requests = state.accelerators().alternatives(group.getResources());
-        LabelSelector selector = LabelSelector.of(group.getNodeSelectorList());
-        ExpectedNodes expected = new ExpectedNodes(state);
-        for (NodeEntry known : state.nodes()) {
-            NodeEntry entry = expected.next(known);
-            NodeSpec node = entry.node().getSpec();
-            if (entry.usage().capacityCoreMilli()
-                            >= Math.max(1, group.getResources().getCpuMillicores())
-                    && entry.usage().capacityMemoryBytes()
-                            >= Math.max(1, group.getResources().getMemoryBytes())
-                    && isInAny(partitions, node)
-                    && NodePools.admits(group, node.getPool())
-                    && selector.matches(entry.node().getName(), node)) {
-                nodes.add(entry);
-            }
-        }
+    /** Returns the share, or empty if no known node could take the task. */
+    static Optional<Share> smallest(ClusterState state, Request request) {
+        TaskGroup needs = request.needs();
+        LabelSelector selector = LabelSelector.of(needs.getNodeSelectorList());
+        return state.nodes().stream()
+                .map(new ExpectedNodes(state)::next)
+                .filter(entry -> hasRoom(entry, needs.getResources())
+                        && isInAny(request.partitions(), entry.node().getSpec())
+                        && NodePools.admits(needs, entry.node().getSpec().getPool())
+                        && selector.matches(entry.node().getName(), entry.node().getSpec()))
+                .flatMap(entry -> shares(entry, request))
+                .reduce(Share::least);
     }
 
-    private static boolean isInAny(List<JobClass> partitions, NodeSpec node) {
-        return partitions.isEmpty()
-                || partitions.stream().anyMatch(one -> node.getJobClassesList().contains(one.getName()));
+    private static boolean hasRoom(NodeEntry node, Resources stated) {
+        return millicores(node) >= Math.max(1, stated.getCpuMillicores())
+                && node.capacity().memoryBytes() >= Math.max(1, stated.getMemoryBytes());
+    }
+
+    private static long millicores(NodeEntry node) {
+        return node.capacity().cores().totalMilli();
+    }
+
+    private static boolean isInAny(List<String> partitions, NodeSpec node) {
+        return partitions.isEmpty() || !Collections.disjoint(partitions, node.getJobClassesList());
     }
 
     /** Returns whether the request is for devices that do a node's main work. */
@@ -76,21 +110,10 @@ final class NodeShares {
         return request.getKind() == DeviceKind.DEVICE_KIND_GPU || request.getKind() == DeviceKind.DEVICE_KIND_NPU;
     }
 
-    /** Returns the share of one core, or empty if no node is known. */
-    Optional<Share> ofCore() {
-        return smallest(
-                node -> Optional.of(Share.of(node, WHOLE_MILLI, node.usage().capacityCoreMilli())));
-    }
-
-    /** Returns the share of the task's accelerators, or empty if no node is known to have them. */
-    Optional<Share> ofAccelerators() {
-        return requests.stream()
-                .flatMap(request -> smallest(node -> ofAccelerators(node, request)).stream())
-                .reduce(Share::least);
-    }
-
-    private Optional<Share> smallest(Function<NodeEntry, Optional<Share>> share) {
-        return nodes.stream().map(share).flatMap(Optional::stream).reduce(Share::least);
+    private static Stream<Share> shares(NodeEntry node, Request request) {
+        return request.accelerators()
+                .map(alternatives -> alternatives.stream().flatMap(one -> ofAccelerators(node, one).stream()))
+                .orElseGet(() -> Stream.of(Share.of(node, WHOLE_MILLI, millicores(node))));
     }
 
     private static Optional<Share> ofAccelerators(NodeEntry node, Resources request) {

@@ -17,6 +17,7 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.Inventory;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DefaultResourcesTest {
     private final BatchCluster cluster = new BatchCluster();
     private final Feasibility feasibility = new Feasibility(DefaultScheduler.probing());
+    private final NodeShareCache shares = new NodeShareCache();
 
     private void node(String name, int cores, long gibibytes, int gpus, String model) {
         cluster.node(name, cores, spec -> {
@@ -56,8 +58,8 @@ class DefaultResourcesTest {
         ClusterState state = cluster.view().state();
         Job admitted = JobSubmissions.admit(job.build(), tenant, "anonymous");
         Job classed = DefaultResources.beforeLearning(
-                state, feasibility, admitted, sized -> JobSubmissions.withDefaults(state, sized));
-        return DefaultResources.afterLearning(state, feasibility, classed);
+                state, feasibility, shares, admitted, sized -> JobSubmissions.withDefaults(state, sized));
+        return DefaultResources.afterLearning(state, feasibility, shares, classed);
     }
 
     private String size(String group) throws TextFormat.ParseException {
@@ -103,6 +105,27 @@ class DefaultResourcesTest {
         assertThat(size(gpus("count: 1"))).isEqualTo("12000m 65536Mi");
         put("jobclass {name: 'large' is_default: true nodes: 'big' default_memory_per_cpu_bytes: 2147483648}");
         assertThat(size(gpus("count: 1"))).isEqualTo("12000m 24576Mi");
+    }
+
+    @Test
+    void theShareFollowsNodesThatComeAndChange() throws Exception {
+        node("n1", 96, 512, 8, "H100");
+        assertThat(size(gpus("count: 1"))).isEqualTo("12000m 65536Mi");
+        node("n2", 64, 512, 8, "H100");
+        assertThat(size(gpus("count: 1"))).isEqualTo("8000m 65536Mi");
+        node("n1", 96, 256, 8, "H100");
+        assertThat(size(gpus("count: 1"))).isEqualTo("8000m 32768Mi");
+    }
+
+    @Test
+    void jobsThatStartLeaveTheSharesKnown() {
+        node("n1", 96, 512, 8, "H100");
+        Inventory before = cluster.view().state().inventory();
+
+        cluster.submit("job", job -> {});
+
+        assertThat(cluster.running()).containsExactly("job");
+        assertThat(cluster.view().state().inventory()).isSameAs(before);
     }
 
     @Test
