@@ -70,7 +70,7 @@ class ModelServerTest {
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.addAgentConfig("n0", "address: 127.0.0.1\nmasterPorts: 21600-21799");
-            cluster.startAgent("n0", "0", "4Gi");
+            cluster.startAgent("n0", "0", "16Gi");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
             InProcessSsctl ssctl = ServingTest.admin(layout);
             ssctl.succeed("--timeout 2m apply -f "
