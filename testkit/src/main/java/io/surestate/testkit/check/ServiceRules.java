@@ -3,6 +3,7 @@ package io.surestate.testkit.check;
 import io.surestate.api.Services;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Eviction;
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -46,18 +48,25 @@ public final class ServiceRules {
     /** The allocations that the present entry evicts for a job or a reservation that has waited long enough for minReady. */
     private final Set<String> forced = new HashSet<>();
 
+    private final MinReadyOverrides overrides = new MinReadyOverrides();
+    private final Consumer<String> seen;
+
+    /** @param seen gets the name of each rare case, so that a test can tell whether its seeds reach it */
+    public ServiceRules(Consumer<String> seen) {
+        this.seen = seen;
+    }
+
     /** Checks the next entry and its result. */
     public Optional<String> add(CommittedEntry committed, AppliedEntry applied) {
         List<Envelope> commands =
                 committed.entry().map(LogEntry::getCommandsList).orElse(List.of());
         List<String> problems = new ArrayList<>();
         forced.clear();
+        applied.changes().forEach(overrides::follow);
         for (int at = 0; at < commands.size(); at++) {
-            commands.get(at).getCommitPlan().getPlan().getGangsList().stream()
-                    .filter(gang -> !jobs.containsKey(gang.getJobUid()))
-                    .flatMap(gang -> gang.getEvictionsList().stream())
-                    .filter(Eviction::getIgnoreMinReady)
-                    .forEach(eviction -> forced.add(eviction.getAllocation().getId()));
+            for (GangPlacement gang : commands.get(at).getCommitPlan().getPlan().getGangsList()) {
+                addForced(gang, committed.entry().orElseThrow().getTimeMillis());
+            }
             if (commands.get(at).hasReconcileService()
                     && !applied.outcomes().get(at).hasRejected()) {
                 step(commands.get(at).getReconcileService()).ifPresent(problems::add);
@@ -72,6 +81,18 @@ public final class ServiceRules {
                         .noneMatch(replica -> replica.getJobUid().equals(job.getUid())))
                 .forEach(job -> problems.add("replica " + job.getName() + " belongs to no service"));
         return problems.stream().findFirst().map(what -> "services at " + applied.revision() + ": " + what);
+    }
+
+    private void addForced(GangPlacement gang, long timeMillis) {
+        for (Eviction eviction : gang.getEvictionsList()) {
+            String id = eviction.getAllocation().getId();
+            if (jobs.values().stream()
+                    .filter(replica -> tasksOf(replica.getUid())
+                            .anyMatch(task -> task.getAllocationId().equals(id)))
+                    .anyMatch(replica -> overrides.allows(gang, eviction, replica.getTenant(), timeMillis))) {
+                forced.add(id);
+            }
+        }
     }
 
     /** An accepted step has seen the service as it was before the entry. */
@@ -114,13 +135,17 @@ public final class ServiceRules {
         long before = ready(service);
         jobs.put(job.getUid(), job);
         EndCode code = job.getStatus().getTermination().getCode();
-        boolean voluntary = (code == EndCode.END_CODE_PREEMPTED || code == EndCode.END_CODE_MOVED)
-                && !hasDrainDeadline(job)
-                && tasksOf(job.getUid()).noneMatch(task -> forced.contains(task.getAllocationId()));
+        boolean voluntary =
+                (code == EndCode.END_CODE_PREEMPTED || code == EndCode.END_CODE_MOVED) && !hasDrainDeadline(job);
         long after = ready(service);
+        boolean fallsShort = voluntary && after < before && after < service.getMinReady();
+        if (fallsShort && tasksOf(job.getUid()).anyMatch(task -> forced.contains(task.getAllocationId()))) {
+            seen.accept("min-ready-overridden");
+            return Optional.empty();
+        }
         return Optional.of(job.getName() + " is stopped (" + job.getStatus().getReason() + ") with " + after
                         + " left ready")
-                .filter(any -> voluntary && after < before && after < service.getMinReady());
+                .filter(any -> fallsShort);
     }
 
     /** That is how an operator forces it. */

@@ -57,7 +57,7 @@ final class SimInvariants {
     private final LedgerRules ledger = new LedgerRules();
     private final LimitRules limits = new LimitRules();
     private final GateRules gates;
-    private final ServiceRules services = new ServiceRules();
+    private final ServiceRules services;
     private final LossRules losses = new LossRules();
     private final HoldRules holds = new HoldRules();
     private final LeaseRules leases = new LeaseRules();
@@ -77,6 +77,7 @@ final class SimInvariants {
     SimInvariants(SimWorld world) {
         this.world = world;
         this.elastic = new ElasticRules(rare -> world.events().count(rare));
+        this.services = new ServiceRules(rare -> world.events().count(rare));
         this.drains = new DrainRules(rare -> world.events().count(rare));
         this.gates = new GateRules(rare -> world.events().count(rare));
         this.channels = new ChannelRules(rare -> world.events().count(rare));

@@ -1,5 +1,6 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.InitCluster;
@@ -33,6 +34,8 @@ final class SimServer {
     private static final long POLL_MILLIS = 50;
     /** Short, so that devices come back within a run. */
     private static final long HOLD_DOWN_MILLIS = 5_000;
+
+    private static final long SHORT_RESERVE_AFTER_MILLIS = 2_000;
 
     private static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final int BACKLOG_MAX = 500;
@@ -150,6 +153,7 @@ final class SimServer {
                                 .setLeaseMillis(world.settings().leaseMillis())
                                 .setLeaseMarginMillis(world.leaseMarginMillis())
                                 .setHoldDownMillis(HOLD_DOWN_MILLIS)
+                                .setKeepRoomAfterMillis(reserveAfterMillis())
                                 .setHeartbeatMillis(world.settings().heartbeatMillis()))
                         .build(),
                 () -> WALL_MILLIS + wallOffsetMillis + world.events().nowMillis(),
@@ -362,5 +366,14 @@ final class SimServer {
     /** After the run: an open RocksDB goes on compacting in a directory that is being deleted. */
     void closeStore() {
         running.ifPresent(life -> life.core.applyLoop().suspend());
+    }
+
+    /** Where a guarantee or a reservation can wait for the minReady of a service, that wait ends within a run. */
+    private long reserveAfterMillis() {
+        SimSettings settings = world.settings();
+        return settings.has(SimFeature.SERVICES)
+                        && (settings.has(SimFeature.GUARANTEES) || settings.has(SimFeature.EXTERNAL_LIMITS))
+                ? SHORT_RESERVE_AFTER_MILLIS
+                : SchedulingLimits.RESERVE_AFTER_MILLIS_DEFAULT;
     }
 }

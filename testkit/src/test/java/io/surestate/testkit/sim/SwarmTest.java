@@ -279,6 +279,18 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void minReadyHoldsUpGuaranteesAndReservationsOnlyForReserveAfter() {
+        // About one seed in eight reaches the case, and the search ends with the first.
+        assertThat(LongStream.rangeClosed(1, ALL)
+                        .mapToObj(seed -> SimSettings.of(seed)
+                                .with(SimFeature.SERVICES, SimFeature.GUARANTEES, SimFeature.EXTERNAL_LIMITS))
+                        .anyMatch(settings ->
+                                Seeds.run(settings, directory).counted().containsKey("min-ready-overridden")))
+                .isTrue();
+    }
+
+    @Test
+    @Tag("simulation")
     void gangsReclaimTheirGuaranteeToGrow() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, Integer.getInteger("guaranteeSeeds", 8))
