@@ -207,6 +207,19 @@ class LaunchersTest {
                 .contains("BASH_FUNC_module", "echo loaded");
     }
 
+    @Test
+    void savesOnlyTheValuesThatAreNotUtf8() throws IOException {
+        Files.writeString(
+                home.resolve("bin/java"),
+                "#!/bin/sh\necho \"$SURESTATE_CALLER_FUNCTIONS\" | base64 -d | od -An -tx1\n");
+        Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
+
+        assertThat(shell.run("env A=$(printf '\\351') B=\"$(printf '\\303\\251\\nx')\" sh bin/ssctl slurm sbatch", 60)
+                        .output()
+                        .strip())
+                .isEqualTo("41 3d e9 00");
+    }
+
     /** A job without an owner of steps makes the thin client start the launcher again. */
     @Test
     void exportedFunctionsSurviveASecondPassThroughTheLauncher() throws IOException {

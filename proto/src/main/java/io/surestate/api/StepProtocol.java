@@ -129,7 +129,7 @@ public final class StepProtocol {
     /** This variable is set for the srun that starts the only step of a job that another srun has submitted. */
     public static final String SRUN_JOB_VARIABLE = "SLURM_SURESTATE_SRUN_JOB";
 
-    /** A job stores a variable whose name a shell would refuse under this prefix, with its name in hexadecimal digits. */
+    /** A job stores a variable under this prefix, with its name in hexadecimal digits, if a shell would refuse the name or the value is not UTF-8. */
     public static final String ENCODED_VARIABLE_PREFIX = "SLURM_ENCODED_";
 
     private StepProtocol() {}

@@ -1,13 +1,14 @@
 package io.surestate.slurm.batch;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.command.CliException;
+import io.surestate.command.RawText;
 import io.surestate.command.input.Submitter;
 import io.surestate.slurm.options.JobOption;
 import io.surestate.slurm.options.SlurmOptions;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,29 +58,34 @@ public final class ExportedEnvironment {
                         || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
-                        || Names.envNameProblem("", storedName(name)).isPresent();
+                        || Names.envNameProblem("", storedName(name, value)).isPresent();
                 if (!leftOut) {
-                    chosen.put(storedName(name), value);
+                    chosen.put(storedName(name, value), value);
                 }
             });
         }
-        named(export, own).forEach((name, value) -> chosen.put(storedName(name), value));
+        named(export, own).forEach((name, value) -> {
+            chosen.remove(storedName(name, own.getOrDefault(name, "")));
+            chosen.put(storedName(name, value), value);
+        });
         return chosen;
     }
 
-    /** A job stores text, so a byte that is not UTF-8 has become the replacement character. */
-    static void warnOfLostBytes(Map<String, String> variables, List<String> arguments, Submitter submitter) {
-        List<String> damaged = Stream.concat(
-                        variables.entrySet().stream()
-                                .filter(variable -> variable.getValue().contains(REPLACEMENT))
-                                .map(Map.Entry::getKey),
-                        arguments.stream()
-                                .filter(word -> word.contains(REPLACEMENT))
-                                .map(word -> "an argument"))
-                .distinct()
-                .toList();
-        if (!damaged.isEmpty()) {
-            submitter.warn("bytes that are not UTF-8 reach the job as U+FFFD, in " + String.join(", ", damaged));
+    /** Refuses what would reach the job changed, or not at all. */
+    static void requireStorable(Map<String, String> variables, List<String> words) {
+        // Java has replaced each byte that is not UTF-8 before the command sees its arguments.
+        words.stream().filter(word -> word.contains(REPLACEMENT)).findFirst().ifPresent(word -> {
+            throw CliException.usage(Names.message("argument", word, "UTF-8; an exported variable may have any bytes"));
+        });
+        long characters = variables.entrySet().stream()
+                .mapToLong(variable ->
+                        variable.getKey().length() + variable.getValue().length())
+                .sum();
+        if (variables.size() > JobLimits.ENV_PER_GROUP_MAX || characters > JobLimits.ENV_CHARS_MAX) {
+            throw CliException.usage("environment: " + variables.size() + " variables with " + characters
+                    + " characters (expected: at most " + JobLimits.ENV_PER_GROUP_MAX + " and "
+                    + JobLimits.ENV_CHARS_MAX
+                    + "; unset some, or name those that the job needs with --export)");
         }
     }
 
@@ -95,8 +101,11 @@ public final class ExportedEnvironment {
                 submitter);
     }
 
-    /** The agent's programs restore the names that a job cannot store, such as that of the function {@code module}. */
-    private static String storedName(String name) {
+    /** The agent's programs restore the names and values that a job cannot store, such as the name of the function {@code module}. */
+    private static String storedName(String name, String value) {
+        if (RawText.hasRawBytes(value)) {
+            return encodedName(name);
+        }
         Matcher function = BASH_FUNCTION.matcher(name);
         if (function.matches()) {
             return "SLURM_BASH_FUNC_" + function.group(1);
@@ -106,7 +115,7 @@ public final class ExportedEnvironment {
 
     /** Returns the name under which a job or a plan carries a variable that it cannot name itself. */
     public static String encodedName(String name) {
-        return StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
+        return StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(RawText.encode(name));
     }
 
     /** Returns the items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
@@ -119,13 +128,11 @@ public final class ExportedEnvironment {
                 .toList();
     }
 
-    /** Adds what the launcher of ssctl saved from its shell: exported Bash functions, and other names that a shell drops. */
+    /** Adds what the launcher of ssctl saved from its shell: exported Bash functions, other names that a shell drops, and values that are not UTF-8. */
     public static Map<String, String> withFunctions(Map<String, String> environment) {
         Map<String, String> all = new TreeMap<>(environment);
-        String saved = new String(
-                Base64.getMimeDecoder()
-                        .decode(Objects.requireNonNullElse(all.remove("SURESTATE_CALLER_FUNCTIONS"), "")),
-                UTF_8);
+        String saved = RawText.decode(ByteBuffer.wrap(Base64.getMimeDecoder()
+                .decode(Objects.requireNonNullElse(all.remove("SURESTATE_CALLER_FUNCTIONS"), ""))));
         all.putAll(named(List.of(saved.split("\0", -1)), Map.of()));
         return all;
     }

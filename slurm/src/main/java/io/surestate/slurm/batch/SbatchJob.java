@@ -202,13 +202,16 @@ public final class SbatchJob {
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
-        ExportedEnvironment.warnOfLostBytes(environment, arguments, submitter);
         environment.putAll(RequestVariables.of(options, share, name(), submitter));
         environment.put("SLURM_CLUSTER_NAME", cluster.clusterName());
         // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
         environment.putIfAbsent("PERL_BADLANG", "0");
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
+        ExportedEnvironment.requireStorable(
+                environment,
+                Stream.concat(arguments.stream(), ExportedEnvironment.items(options).stream())
+                        .toList());
         environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
         limits.ids().ifPresent(ids -> ids.addTo(group));
         group.addAllCommand(supervisor(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.JobNumbers;
 import io.surestate.api.SlurmMail;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
@@ -21,16 +22,19 @@ import io.surestate.command.CliException;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -311,10 +315,31 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @Test
-    void namesAVariableThatHasLostBytes() {
-        environment.put("LATIN", "caf\uFFFD");
-        translate("");
-        assertThat(warnings).singleElement().asString().endsWith("U+FFFD, in LATIN");
+    void refusesAnArgumentThatHasLostBytes() {
+        assertThatThrownBy(() -> translate("", "--export=ALL,LATIN=caf\uFFFD"))
+                .hasMessageContainingAll("LATIN", "UTF-8");
+    }
+
+    @Test
+    void exportReplacesAVariableThatIsNotUtf8() {
+        environment.put(
+                "SURESTATE_CALLER_FUNCTIONS",
+                Base64.getEncoder().encodeToString("A=caf\u00e9".getBytes(StandardCharsets.ISO_8859_1)));
+
+        assertThat(variables(translate(""))).containsKey("SLURM_ENCODED_41").doesNotContainKey("A");
+        assertThat(variables(translate("", "--export=ALL,A=tea")))
+                .containsEntry("A", "tea")
+                .doesNotContainKey("SLURM_ENCODED_41");
+    }
+
+    @Test
+    void anEnvironmentThatIsTooLargeNamesTheWayOut() {
+        environment.put("LARGE", "x".repeat(JobLimits.ENV_CHARS_MAX));
+        assertThatThrownBy(() -> translate("")).hasMessageContaining("--export");
+        environment.remove("LARGE");
+        IntStream.range(0, JobLimits.ENV_PER_GROUP_MAX).forEach(number -> environment.put("V" + number, ""));
+        assertThatThrownBy(() -> translate("")).hasMessageContaining("--export");
+        assertThat(variables(translate("", "--export=V7"))).containsKey("V7");
     }
 
     @Test

@@ -115,6 +115,15 @@ class SlurmJobsTest {
     }
 
     @Test
+    void variablesOfAnyEncodingReachTheScriptAndItsSteps() throws Exception {
+        assertThat(run("""
+                export SURESTATE_CALLER_FUNCTIONS=$(printf 'TEXT=\\x80\\xbf\\xc0g\\xff\\xc3\\xa9' | base64) SHOW='printf %s "$TEXT" | od -An -tx1'
+                sbatch -QW -o bytes.out --wrap 'eval "$SHOW"; srun sh -c "$SHOW"'; cat bytes.out
+                srun -Q sh -c "$SHOW"
+                """)).hasSize(3).containsOnly(" 80 bf c0 67 ff c3 a9");
+    }
+
+    @Test
     @Tag("smoke")
     void theScriptRunsOnceAndSrunStartsTheTasks() throws Exception {
         script("""

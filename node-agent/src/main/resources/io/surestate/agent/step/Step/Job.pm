@@ -71,14 +71,14 @@ sub local_time {
     return sprintf '%d-%02d-%02dT%02d:%02d:%02d', $year + 1900, $month + 1, $day, $hour, $minute, $seconds;
 }
 
-# Restores the variables whose names a job cannot store, such as those of exported Bash functions. As Slurm does, it also creates
-# the submitter's TMPDIR on this node, or else falls back to /tmp.
+# Restores the variables that a job cannot store as they are, such as Bash functions and the bytes that the Java class RawText has
+# escaped. As Slurm does, it also creates the submitter's TMPDIR on this node, or else falls back to /tmp.
 sub restore_environment {
     my $prefix = ENCODED_VARIABLE_PREFIX;
     for my $name (keys %ENV) {
         $ENV{"BASH_FUNC_$1%%"} = delete $ENV{$name} if $name =~ /\ASLURM_BASH_FUNC_(\w+)\z/;
         my ($digits) = $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/ or next;
-        $ENV{ pack 'H*', $digits } = delete $ENV{$name};
+        $ENV{ pack 'H*', $digits } = delete($ENV{$name}) =~ s/\xF4\x8F([\xBA\xBB])(.)/chr(ord($2) + 64 * (ord($1) & 1))/gesr;
     }
     return if !defined $ENV{TMPDIR} || mkdir($ENV{TMPDIR}, 0700) || (-d $ENV{TMPDIR} && -w _);
     warn "slurmstepd: error: Unable to create TMPDIR [$ENV{TMPDIR}]: $!\nslurmstepd: error: Setting TMPDIR to /tmp\n";
