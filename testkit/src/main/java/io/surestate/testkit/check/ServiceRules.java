@@ -10,6 +10,7 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
@@ -62,10 +63,15 @@ public final class ServiceRules {
                 committed.entry().map(LogEntry::getCommandsList).orElse(List.of());
         List<String> problems = new ArrayList<>();
         forced.clear();
-        applied.changes().forEach(overrides::follow);
+        applied.changes().forEach(change -> overrides.follow(change, applied.revision()));
         for (int at = 0; at < commands.size(); at++) {
-            for (GangPlacement gang : commands.get(at).getCommitPlan().getPlan().getGangsList()) {
-                addForced(gang, committed.entry().orElseThrow().getTimeMillis());
+            Plan plan = commands.get(at).getCommitPlan().getPlan();
+            for (GangPlacement gang : plan.getGangsList()) {
+                addForced(
+                                gang,
+                                plan.getSeenRevision(),
+                                committed.entry().orElseThrow().getTimeMillis())
+                        .ifPresent(problems::add);
             }
             if (commands.get(at).hasReconcileService()
                     && !applied.outcomes().get(at).hasRejected()) {
@@ -83,16 +89,20 @@ public final class ServiceRules {
         return problems.stream().findFirst().map(what -> "services at " + applied.revision() + ": " + what);
     }
 
-    private void addForced(GangPlacement gang, long timeMillis) {
+    private Optional<String> addForced(GangPlacement gang, long seenRevision, long timeMillis) {
         for (Eviction eviction : gang.getEvictionsList()) {
             String id = eviction.getAllocation().getId();
-            if (jobs.values().stream()
-                    .filter(replica -> tasksOf(replica.getUid())
-                            .anyMatch(task -> task.getAllocationId().equals(id)))
-                    .anyMatch(replica -> overrides.allows(gang, eviction, replica.getTenant(), timeMillis))) {
-                forced.add(id);
+            for (Job replica : eviction.getIgnoreMinReady() ? jobs.values() : List.<Job>of()) {
+                if (tasksOf(replica.getUid())
+                        .anyMatch(task -> task.getAllocationId().equals(id))) {
+                    if (!overrides.allows(gang, eviction, replica.getTenant(), seenRevision, timeMillis)) {
+                        return Optional.of("an eviction of " + replica.getName() + " may not ignore minReady");
+                    }
+                    forced.add(id);
+                }
             }
         }
+        return Optional.empty();
     }
 
     /** An accepted step has seen the service as it was before the entry. */
