@@ -2,6 +2,7 @@ package io.surestate.cli.local;
 
 import io.surestate.cli.setup.ClusterDirectory;
 import io.surestate.cli.setup.HostSpec;
+import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.command.CliException;
@@ -16,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * One server on a restored backup, in a private directory. It listens on loopback with certificates and a token of its
+ * One server on a restored backup, in a private directory. It listens on loopback with certificates, a token and a key of its
  * own, and has another cluster id, so neither agents nor other users of the host can reach the copy. Thread-safe.
  */
 public final class TrialServer implements AutoCloseable {
@@ -43,7 +44,8 @@ public final class TrialServer implements AutoCloseable {
         config = Files.writeString(
                 directory.resolve("surestated.yaml"),
                 LocalConfigs.server(clusterId, server, List.of(server), Timeouts.ordinary(), false)
-                        + LocalConfigs.serverSecurity(security, ID));
+                        + LocalConfigs.serverSecurity(security, ID)
+                        + LocalConfigs.secretKeys(SecretKeyFile.create(directory.resolve(SecretKeyFile.NAME))));
     }
 
     public Endpoint endpoint() {
