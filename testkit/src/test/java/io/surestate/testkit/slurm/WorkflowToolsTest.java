@@ -99,7 +99,7 @@ class WorkflowToolsTest {
                 '%s' -XX:TieredStopAtLevel=1 $(printf -- '--add-opens=java.base/%%s=ALL-UNNAMED ' java.lang java.io java.nio java.net java.util sun.nio.fs) \\
                   -cp '%s/*' nextflow.cli.Launcher run main.nf -ansi-log false -process.executor=slurm
                 """.formatted(
-                                Path.of(System.getProperty("java.home"), "bin", "java"),
+                                Frameworks.bin("java21").resolve("java"),
                                 Frameworks.bin("nextflow").resolveSibling("lib"))))
                 .contains("squares: [9, 16]");
     }
