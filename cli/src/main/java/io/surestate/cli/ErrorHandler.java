@@ -148,7 +148,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                         "Check that a majority of servers is running and that --server, SSCTL_SERVER or the configuration file lists them. "
                                 + "'ssctl dev' starts a local cluster.");
             case ERROR_CODE_ALREADY_EXISTS ->
-                err.println("Choose another name. ssctl job get NAME shows who has this one.");
+                err.println("Choose another name. For a job, ssctl job get NAME shows who has this one.");
             case ERROR_CODE_HISTORY_CHANGED ->
                 err.println("The cluster was restored from a backup: read its state again, and use its new revisions.");
             case ERROR_CODE_COMPACTED -> err.println("That revision has been compacted; use --list, or omit --from.");

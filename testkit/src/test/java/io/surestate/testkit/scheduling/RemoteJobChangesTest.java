@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RemoteJobChangesTest {
+    private static final String RESEARCH = "tenant: {name: research, limits: {maxPriority: 10}}";
     private static final String RUN = "job run --cpu 1 --memory 64Mi --time 1h ";
 
     @TempDir
@@ -71,7 +72,7 @@ class RemoteJobChangesTest {
         register(westLayout, "west", "east", eastLayout, eastLayout.endpoint(0));
         register(eastLayout, "east", "west", westLayout, link.endpoint());
         apply(west, "tenant: {name: guests, limits: {maxPriority: 5}}");
-        apply(as(eastLayout, "CN=admin,O=admin"), "tenant: {name: research, limits: {maxPriority: 10}}");
+        apply(as(eastLayout, "CN=admin,O=admin"), RESEARCH);
     }
 
     private static ClusterLayout layout(String name) {
@@ -250,8 +251,8 @@ class RemoteJobChangesTest {
         east.succeed(RUN + "--name kept --hold --regions west -- true");
 
         for (String delete : List.of("tenant delete research", "delete tenant research")) {
-            admin.succeed("tenant create research");
             InProcessSsctl.Result deleted = admin.run(delete);
+            apply(admin, RESEARCH);
 
             assertThat(deleted.exitCode()).isZero();
             assertThat(deleted.err()).contains("tenant research has 1 live job (kept)");
