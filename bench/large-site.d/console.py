@@ -12,6 +12,8 @@ from faulty_site import FaultySite, tray
 
 REPLACE_SECONDS = 5
 SETTLE_SECONDS = 4
+# On fewer racks, the jobs that fill the site may not fit beside the reserved one.
+RACKS_MIN = 15
 
 
 def addresses(site: FaultySite):
@@ -38,6 +40,8 @@ def measure(name: str, site: FaultySite, browser: Browser, seconds: int) -> None
 
 
 def main(racks: int, seconds: int) -> None:
+    if racks < RACKS_MIN:
+        sys.exit(f"bench/console: {racks} racks (expected: at least {RACKS_MIN})")
     pictures = os.environ.get("SURESTATE_SCREENSHOTS")
     os.chdir(os.environ["work"])
     site = FaultySite(racks)
