@@ -145,6 +145,7 @@ class SlurmImportTest {
         assertThat(run.out())
                 .contains(
                         "slurm.conf:13: partition batch: lln=YES",
+                        "cluster: defcpupergpu=NONE",
                         "partition staff: allowgroups=wheel",
                         "dump:5: account my_lab: grptres=gres/gpu:a100=1",
                         "user ann in my-lab: maxjobs=2",

@@ -9,6 +9,8 @@ final class Advice {
     static final String UNKNOWN = "The import does not know this key. Check in Slurm's manual whether it affects jobs.";
     static final String MEMORY =
             "Only a default memory for each CPU can be set. Set defaultMemoryPerCpu in the class, or let a submit hook set the rest.";
+    static final String GPU_SHARE =
+            "A job with GPUs gets their share of the node's CPUs and memory unless it states them, and that counts towards limits. A submit hook can set other defaults.";
     static final String SHARED_CORES =
             "Jobs never share cores, and are not suspended. Tell users to request fewer cores, or a share of a GPU.";
     static final String CORDON = "Cordon the nodes with ssctl node cordon once their agents run.";
@@ -91,7 +93,9 @@ final class Advice {
             SHARED_CORES,
             "selecttype",
             "Jobs get cores, or whole nodes in a class with exclusive. Set that where you want it.",
-            "defcpupergpu defmempercpu defmempergpu defmempernode",
+            "defcpupergpu defmempergpu",
+            GPU_SHARE,
+            "defmempercpu defmempernode",
             MEMORY,
             "maxmempercpu maxmempernode maxtaskspernode",
             HOOK,
@@ -163,7 +167,9 @@ final class Advice {
             "No job is redirected. Users can name several partitions.",
             "cpubind",
             BINDING,
-            "defcpupergpu defmempergpu defmempernode",
+            "defcpupergpu defmempergpu",
+            GPU_SHARE,
+            "defmempernode",
             MEMORY,
             "disablerootjobs",
             ROOT,

@@ -62,6 +62,11 @@ final class NodeImport {
                     "dynamic",
                     "No line names the nodes that register by themselves. Set their features as labels in their agents' configuration.");
         }
+        if (conf.peek("defcpupergpu").isEmpty()
+                && conf.nodeLines().stream()
+                        .anyMatch(line -> line.entry().peek("gres").contains("gpu"))) {
+            conf.setting("defcpupergpu").report("defcpupergpu", "NONE", Advice.GPU_SHARE);
+        }
         SortedMap<String, String> files = new TreeMap<>();
         agents.forEach((name, agent) -> {
             if (agent.gpuTypes.size() > 1) {

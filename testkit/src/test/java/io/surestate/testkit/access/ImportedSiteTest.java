@@ -154,7 +154,8 @@ class ImportedSiteTest {
             if (theirs.fate != ours.fate && !listed) {
                 unlisted.add(user + options + ": " + theirs + " in Slurm, " + ours + " here");
             }
-            if (theirs.fate != ours.fate) {
+            // A job with more cores here than in Slurm must not change the fate of later ones.
+            if (theirs.fate != ours.fate || getsShareOfCores(options)) {
                 cancel(slurm, cluster, theirs.id, ours.id);
             }
             if (number % ROUND == 0) {
@@ -168,6 +169,10 @@ class ImportedSiteTest {
                 .allMatch(count -> count >= 10);
     }
 
+    private static boolean getsShareOfCores(String options) {
+        return options.contains("--gres") && !options.contains(" -c ");
+    }
+
     /** The finding that would explain why the two outcomes differ. */
     private static Optional<String> excuse(String options, Outcome theirs, Outcome ours) {
         if (theirs.fate == Fate.HELD_BACK && ours.fate == Fate.REFUSED && ours.reason.contains("of class long)")) {
@@ -175,6 +180,9 @@ class ImportedSiteTest {
         }
         if (theirs.reason.equals("AssocMaxJobsLimit")) {
             return Optional.of("user games in speech-lab: maxjobs=2");
+        }
+        if (getsShareOfCores(options) && theirs.fate == Fate.STARTED && ours.fate == Fate.HELD_BACK) {
+            return Optional.of("cluster: defcpupergpu=NONE");
         }
         return Optional.of("partition debug: defaulttime=NONE")
                 .filter(any -> theirs.reason.contains("partition configuration")
