@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -38,11 +39,25 @@ final class EvictionOrder {
         List<Holding> tasks = holdings.stream()
                 .filter(holding -> holding.kind() == Holding.Kind.TASK)
                 .toList();
+        List<Holding> liable = liable(wanted / 2 - free, holdings);
         // A task may also have filled the disk and ended before that was noticed.
         return filler(tasks, least)
-                .or(() -> isShort ? filler(holdings, least) : Optional.empty())
+                .or(() -> isShort ? filler(liable, least) : Optional.empty())
                 .map(List::of)
-                .orElseGet(() -> isShort ? fromTheLargest(wanted - free, negligible, holdings) : List.of());
+                .orElseGet(() -> isShort ? fromTheLargest(wanted - free, negligible, liable) : List.of());
+    }
+
+    /** If what stopped tasks have left elsewhere explains the shortage, only their tenants can lose anything for it. */
+    private static List<Holding> liable(long shortage, List<Holding> holdings) {
+        List<Holding> left = holdings.stream()
+                .filter(holding -> holding.kind() == Holding.Kind.ELSEWHERE)
+                .toList();
+        Set<String> tenants = byTenant(left).keySet();
+        return sum(left, Holding::amount) < shortage
+                ? holdings
+                : holdings.stream()
+                        .filter(holding -> tenants.contains(holding.tenant()))
+                        .toList();
     }
 
     private static Optional<Holding> filler(List<Holding> holdings, long least) {

@@ -58,6 +58,19 @@ class EvictionOrderTest {
     }
 
     @Test
+    void aLargerTenantPaysOnlyIfTheDiskIsShortEvenWithoutWhatAnotherHasLeftThere() {
+        Holding left = new Holding("", "b", Holding.Kind.ELSEWHERE, RESERVE / 2, 0, 0);
+        Holding little = new Holding("", "b", Holding.Kind.ELSEWHERE, RESERVE / 2 - 1, 0, 0);
+        Holding result = files("result", "a", 4_000, 9);
+
+        assertThat(next(0, result, left)).isEmpty();
+        assertThat(next(0, new Holding("fresh", "a", Holding.Kind.FILES, 4_000, 4_000, 0), left))
+                .isEmpty();
+        assertThat(next(0, result, left, files("own", "b", 100, 1))).containsExactly("own");
+        assertThat(next(0, result, little)).containsExactly("result");
+    }
+
+    @Test
     void manySmallWritersOfOneTenantCountTogether() {
         assertThat(next(0, files("result", "a", 8_000, 9), task("one", "b", 500, 500), task("two", "b", 600, 600)))
                 .containsExactly("two");
