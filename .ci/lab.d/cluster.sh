@@ -41,6 +41,8 @@ install_build() {
   for package in common cli agent; do
     cp "$(find "$build" -maxdepth 1 -name "surestate-${package}_*.deb" | sort -V | tail -n 1)" "$shared/$package.deb"
   done
+  # The node uses the host's Java, since Debian 12 has no package of version 25.
+  on_node sh "$repository/dist/src/test/resources/declare-java" >"$state/dpkg.log"
   on_node sh -c 'systemctl stop surestate-agent 2>/dev/null; dpkg --install --force-confold --force-unsafe-io --no-triggers "$@"' - \
     "$shared/common.deb" "$shared/cli.deb" "$shared/agent.deb" >"$state/dpkg.log" || die "dpkg failed: $(cat "$state/dpkg.log")"
   say "the packages are installed"
