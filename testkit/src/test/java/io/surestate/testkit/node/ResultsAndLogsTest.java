@@ -327,6 +327,8 @@ class ResultsAndLogsTest {
                 .until(() -> ssctl().run("job exec host -- true").exitCode() == 0);
         assertThat(shell("ssctl job exec -i host -- cat </; echo exit $?").output())
                 .contains("input: cannot be read", "exit 1\n");
+        // The batch job needs the node's only core.
+        ssctl().succeed("job cancel host");
         assertThat(shell(
                                 "ssctl slurm sbatch -W --mem=300M -o step.out --wrap 'srun -O -n2 cat </'; echo exit $?; cat step.out")
                         .output())
