@@ -227,15 +227,18 @@ class FullDiskTest {
     @Test
     void aTaskOfTheAgentsAccountIsStoppedForItsLogsAndForFilesElsewhere() throws IOException {
         start(OWN_ACCOUNT);
-        // What remains is less than a log keeps when it loses its start.
-        Path result = result("vision", "large", 475);
+        // What remains is less than a log keeps when it loses its start. It lets a task write a tenth of all data
+        // before the disk is short.
+        Path result = result("vision", "large", 450);
 
         assertEvicted("logs", "yes");
         awaitRoom();
         assertEvicted(
                 "elsewhere", "mkdir $DISK/home; for i in $(seq 999); do " + DD + "count=8 of=$DISK/home/$i; done");
 
-        assertThat(result).hasSize(475 << 20);
+        await().during(Duration.ofSeconds(5))
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(result).hasSize(450 << 20));
     }
 
     @Test
