@@ -28,6 +28,8 @@ import io.surestate.api.v1.WatchResponse;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Load that is small as a request and large in memory, against a server and an agent with heaps of 256 MiB. */
@@ -63,8 +66,12 @@ class MemoryPressureTest {
     private Api api;
 
     @BeforeEach
-    void start() {
+    void start(TestInfo test) throws IOException {
         ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        if (test.getDisplayName().contains("ShortVariables")) {
+            // Sealed variables are one object, so only a cluster without a key has many.
+            Files.delete(layout.secretKeyFile());
+        }
         cluster = ProcessCluster.start(layout);
         api = new Api(layout.endpoints(), layout.admin(), SOON);
     }
