@@ -16,7 +16,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.service.ServicePlanner;
 import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;

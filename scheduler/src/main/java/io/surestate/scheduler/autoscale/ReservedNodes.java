@@ -1,7 +1,7 @@
 package io.surestate.scheduler.autoscale;
 
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collection;
 import java.util.List;

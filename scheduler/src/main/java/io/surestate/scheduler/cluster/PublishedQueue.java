@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.wait.WaitExplainer;
 import java.util.List;

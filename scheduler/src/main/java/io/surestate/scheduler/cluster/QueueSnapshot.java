@@ -5,7 +5,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;

@@ -2,7 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;

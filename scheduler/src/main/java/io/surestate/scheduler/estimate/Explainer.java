@@ -20,7 +20,7 @@ import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;

@@ -13,7 +13,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.TaskFilter;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;

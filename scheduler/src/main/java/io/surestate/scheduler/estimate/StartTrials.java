@@ -7,7 +7,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.usage.UsageTracker;

@@ -2,7 +2,7 @@ package io.surestate.scheduler.service;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ProbeResult;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import java.util.Map;
 import java.util.Optional;
 

@@ -12,7 +12,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainOffers;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.summary.NodeDevices.Size;

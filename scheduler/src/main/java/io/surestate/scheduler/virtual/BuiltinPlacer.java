@@ -13,7 +13,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.NodeFilter;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;

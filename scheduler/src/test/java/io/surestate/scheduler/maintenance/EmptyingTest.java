@@ -18,7 +18,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.cluster.TestCluster;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.summary.DomainSummaries;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.backfill;
 
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.DataSetNodes;
 import io.surestate.scheduler.cluster.claim.GrowthParts;

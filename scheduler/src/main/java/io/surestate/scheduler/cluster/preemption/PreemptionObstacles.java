@@ -11,7 +11,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;

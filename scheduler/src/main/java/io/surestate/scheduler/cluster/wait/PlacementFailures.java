@@ -11,7 +11,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;

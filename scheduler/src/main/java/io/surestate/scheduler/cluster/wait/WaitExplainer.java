@@ -4,7 +4,7 @@ import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;

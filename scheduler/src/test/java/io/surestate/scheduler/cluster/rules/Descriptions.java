@@ -6,7 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.TestCluster;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.ArrayList;
 import java.util.List;

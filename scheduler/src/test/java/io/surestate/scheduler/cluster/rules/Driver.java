@@ -2,7 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;

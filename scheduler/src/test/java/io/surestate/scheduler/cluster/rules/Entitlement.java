@@ -3,7 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

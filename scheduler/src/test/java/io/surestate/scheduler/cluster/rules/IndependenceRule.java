@@ -2,7 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

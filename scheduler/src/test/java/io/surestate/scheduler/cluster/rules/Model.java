@@ -2,7 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;

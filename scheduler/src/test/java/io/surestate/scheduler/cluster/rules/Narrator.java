@@ -3,7 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.job.NextElements;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Plan;
-import io.surestate.scheduler.cluster.backfill.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.surestate.server.subsystem.ledger;
 
 import io.grpc.BindableService;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;

@@ -21,7 +21,7 @@ import io.surestate.api.v1.WatchTelemetryRequest;
 import io.surestate.api.v1.WatchTelemetryResponse;
 import io.surestate.log.v1.ClaimTurns;
 import io.surestate.log.v1.Envelope;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.server.api.ApiContext;

@@ -16,7 +16,7 @@ import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.reason.GateReason;

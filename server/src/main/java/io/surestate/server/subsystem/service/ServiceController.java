@@ -6,7 +6,7 @@ import io.surestate.api.v1.ProbeResult;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ReconcileService;
 import io.surestate.scheduler.cluster.PublishedQueue;
-import io.surestate.scheduler.cluster.backfill.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.service.ServicePlanner;
 import io.surestate.scheduler.service.ServiceSignals;
 import io.surestate.scheduler.service.ServiceStep;

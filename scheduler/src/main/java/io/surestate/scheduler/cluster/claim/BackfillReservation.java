@@ -1,4 +1,4 @@
-package io.surestate.scheduler.cluster.backfill;
+package io.surestate.scheduler.cluster.claim;
 
 import io.surestate.api.Words;
 import io.surestate.api.v1.Job;
@@ -38,11 +38,11 @@ public record BackfillReservation(Job job, Reserved reserved, OptionalLong start
     }
 
     /** Returns whether this reservation has all nodes of the other. */
-    boolean covers(BackfillReservation other) {
+    public boolean covers(BackfillReservation other) {
         return reserved.nodes().containsAll(other.reserved.nodes());
     }
 
-    BackfillReservation withNodesOf(BackfillReservation other) {
+    public BackfillReservation withNodesOf(BackfillReservation other) {
         Set<String> nodes = new TreeSet<>(reserved.nodes());
         nodes.addAll(other.reserved.nodes());
         return new BackfillReservation(job, new Reserved(nodes, reserved.consumables()), start, tentative);

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.cluster.backfill;
+package io.surestate.scheduler.cluster.claim;
 
 import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.quota.Quantities;
