@@ -71,6 +71,25 @@ class RareSituationsTest extends RackFixture {
     }
 
     @Test
+    void theGroupThatNamesAModelGetsWhatItsMaximumAllows() {
+        cluster = new TestCluster(VirtualCluster.empty(), ClusterQueue.packingByBestFit());
+        cluster.nodes(3, "a", 2).nodes(1, "a", 4).nodes(1, "b", 4);
+        cluster.tenant("t", tenant -> tenant.setMax(devices("a", 4)));
+        Job.Builder gang = job("t", "gang", 2, 2, 0);
+        gang.getSpecBuilder().addGroups(group(onModel("a", gang(1))).setName("h"));
+        assertThat(run(gang)).isEqualTo("bba");
+    }
+
+    @Test
+    void theTasksOfAllGroupsGetQuotaBeforeAnySpare() {
+        cluster.nodes(4, "a", 4).tenant("t", tenant -> tenant.setMax(devices("gpu", 12)));
+        Job.Builder gang = gang(1);
+        group(gang).setSpares(1);
+        gang.getSpecBuilder().addGroups(group(elastic(1, gang(2))).setName("h"));
+        assertThat(run(gang)).isEqualTo("aaa");
+    }
+
+    @Test
     void growthOnAnotherModelLeavesTheMinimumWithinItsGuarantee() {
         cluster.nodes(2, "a", 4).tenant("t", tenant -> tenant.setGuaranteed(devices("a", 8)));
         cluster.run(elastic(2, gang(3)));

@@ -15,6 +15,7 @@ import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,13 +171,27 @@ public final class QuotaPlacer {
             placement = placement.map(placed -> withoutExcessSpares(
                     gang, placed, held -> usage.violation(accounts, held, jobs).isPresent()));
         }
-        Optional<TenantUsage.Held> held = placement.map(tracker::held);
-        violation = held.flatMap(placed -> usage.violation(accounts, placed, jobs));
+        violation = placement.map(tracker::held).flatMap(placed -> usage.violation(accounts, placed, jobs));
         if (violation.isPresent()) {
             scheduler.undo();
-            return new Result(Optional.empty(), violation, held.orElseThrow().nodes());
+            return new Result(
+                    Optional.empty(),
+                    violation,
+                    nodes(gang, placement.orElseThrow(), violation.get().resource()));
         }
         return new Result(placement, Optional.empty());
+    }
+
+    /** Lists the nodes of a placement, first those of the groups that take this resource wherever they run. */
+    private List<String> nodes(PendingGang gang, GangPlacement placed, String resource) {
+        Set<String> certain = gang.variants().getFirst().getGroupsList().stream()
+                .filter(group -> tracker.meter().perTask(group.getResources()).clamped(resource) > 0)
+                .map(TaskGroup::getName)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return placed.getPlacementsList().stream()
+                .sorted(Comparator.comparing(task -> !certain.contains(task.getGroup())))
+                .map(Placement::getNode)
+                .toList();
     }
 
     /** A gang that grows keeps the spares for which the quota has room. They are the last of its placements. */
@@ -200,7 +215,7 @@ public final class QuotaPlacer {
     }
 
     /**
-     * Returns the alternative with as many tasks and spares as the quota allows, group after group.
+     * Returns the alternative with as many tasks as the quota allows, group after group. A gang starts with spares only if all have quota.
      *
      * @param needed what the gang takes at its minimum size, or nothing if it already runs
      */
@@ -212,17 +227,16 @@ public final class QuotaPlacer {
             Function<TaskGroup, Quantities> perTask) {
         JobSpec.Builder shrunk = variant.toBuilder();
         Quantities taken = needed;
+        Quantities all = needed;
         for (int i = 0; i < variant.getGroupsCount(); i++) {
             TaskGroup group = variant.getGroups(i);
-            List<PendingGang.Joined> members = gang.joined().stream()
-                    .filter(one -> one.group().equals(group.getName()))
-                    .toList();
-            int spares = (int) members.stream()
-                    .filter(one -> GroupSize.isSpare(group, one.index()))
-                    .count();
-            int tasks = gang.joined().isEmpty() ? GroupSize.min(group) : members.size() - spares;
-            int wanted =
-                    Math.max(0, GroupSize.target(group) - tasks) + Math.max(0, GroupSize.wantedSpares(group) - spares);
+            int tasks = gang.joined().isEmpty()
+                    ? GroupSize.min(group)
+                    : (int) gang.joined().stream()
+                            .filter(one ->
+                                    one.group().equals(group.getName()) && !GroupSize.isSpare(group, one.index()))
+                            .count();
+            int wanted = Math.max(0, GroupSize.target(group) - tasks);
             Quantities before = taken;
             Quantities each = perTask.apply(group);
             int more = Bisection.first(0, wanted, count -> !allowed.test(before.plus(each.times(count + 1L))))
@@ -230,11 +244,13 @@ public final class QuotaPlacer {
             if (more < wanted) {
                 int step = Math.max(1, group.getTopology().getSliceTasks());
                 int target = Math.min(GroupSize.target(group), (tasks + more) / step * step);
-                shrunk.getGroupsBuilder(i)
-                        .setSpares(gang.joined().isEmpty() ? 0 : group.getSpares())
-                        .setTargetCount(Math.max(GroupSize.min(group), target));
+                shrunk.getGroupsBuilder(i).setTargetCount(Math.max(GroupSize.min(group), target));
             }
             taken = taken.plus(each.times(more));
+            all = all.plus(each.times((long) wanted + GroupSize.wantedSpares(group)));
+        }
+        if (gang.joined().isEmpty() && !allowed.test(all)) {
+            shrunk.getGroupsBuilderList().forEach(TaskGroup.Builder::clearSpares);
         }
         return shrunk.build();
     }
