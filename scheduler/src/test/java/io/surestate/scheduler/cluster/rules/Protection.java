@@ -6,6 +6,8 @@ import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.Tenant;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ final class Protection {
     private final boolean reclaimsOnly;
     private final int deepest;
     private final Predicate<Service> needsMinReady;
-    /** Holds the levels that a gang's first, second and further victims of a kind and group need. */
+    /** Holds the levels that a gang's first, second and further victims of a kind and group need. Parts count by their tasks. */
     private final Map<String, int[]> needed = new HashMap<>();
 
     /** @param reclaimsOnly leaves out preemption by priority and by class */
@@ -49,7 +51,7 @@ final class Protection {
                     + victim.group().getName()
                     + models(victim.held(), victim.kind());
             int[] levels = needed.computeIfAbsent(key, first -> levels(victim));
-            int count = taken.merge(key, 1, Integer::sum);
+            int count = taken.merge(key, weight(victim.held(), victim.kind()), Integer::sum);
             if (count > levels.length || (victim.kind() == Victim.Kind.PART && !leavesMinimum(victim, victims))) {
                 return NEVER;
             }
@@ -105,14 +107,23 @@ final class Protection {
         };
         // A gang that may be stopped may also lose any of its parts.
         int whole = isTooYoung(model, gang) ? NEVER : model.coverage().level(gang, Coverage.minimum(gang));
-        return parts.stream()
-                .mapToInt(part -> level(
-                        gang,
-                        models(part, victim.kind()).equals(models(victim.held(), victim.kind()))
-                                ? Math.min(whole, model.coverage().level(gang, part))
-                                : whole))
-                .sorted()
-                .toArray();
+        List<Integer> levels = new ArrayList<>();
+        for (List<Held> part : parts) {
+            boolean alike = models(part, victim.kind()).equals(models(victim.held(), victim.kind()));
+            int covered = alike ? Math.min(whole, model.coverage().level(gang, part)) : whole;
+            levels.addAll(Collections.nCopies(weight(part, victim.kind()), level(gang, covered)));
+        }
+        if (victim.kind() == Victim.Kind.PART) {
+            levels.addAll(Collections.nCopies(gang.tasks().size(), level(gang, whole)));
+        }
+        return levels.stream().mapToInt(Integer::intValue).sorted().toArray();
+    }
+
+    /** A whole slice cannot leave in place of a broken one, since more would leave than is borrowed. */
+    private static int weight(List<Held> part, Victim.Kind kind) {
+        return kind == Victim.Kind.PART
+                ? (int) part.stream().filter(held -> !held.slot().isSpare()).count()
+                : 1;
     }
 
     /** A part can leave only in place of one that has the same device models. */
