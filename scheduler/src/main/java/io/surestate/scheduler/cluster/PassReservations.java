@@ -12,6 +12,7 @@ import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -173,10 +174,14 @@ final class PassReservations {
         }
     }
 
-    /** A placement may have shown that the job gets more than was known. */
+    /** A placement may have shown that the job gets more than was known. Of a device class, its minimum size takes at most all its devices. */
     private static Quantities withViolated(Quantities known, TenantUsage.Violation violation) {
-        return known.plus(Quantities.of(
-                violation.resource(), Math.max(0, violation.requested() - known.clamped(violation.resource()))));
+        long requested = QuotaPlacer.isDeviceClass(violation.resource())
+                        && known.devices().signum() > 0
+                ? Math.min(violation.requested(), known.devices().longValue())
+                : violation.requested();
+        return known.plus(
+                Quantities.of(violation.resource(), Math.max(0, requested - known.clamped(violation.resource()))));
     }
 
     /** Reserves what a job lacked when its search failed, and returns whether that makes it the head of its part. */

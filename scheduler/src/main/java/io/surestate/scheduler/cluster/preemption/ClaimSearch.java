@@ -168,7 +168,24 @@ final class ClaimSearch {
                 });
             }
         }
-        return choices.stream().reduce((one, other) -> other.isBetterThan(one) ? other : one);
+        return choices.stream()
+                .reduce(Preemption::orBetter)
+                .map(best -> borrowing
+                        .flatMap(cheaper -> withoutSpared(plan, cheaper, best))
+                        .map(best::orBetter)
+                        .orElse(best));
+    }
+
+    /** A cheaper choice has lost for the priority of some victims. Its rights may still offer others that cost less than the best. */
+    private Optional<Preemption> withoutSpared(PreemptionPlan plan, Preemption cheaper, Preemption best) {
+        if (cheaper.victims().harm() >= best.victims().harm()) {
+            return Optional.empty();
+        }
+        List<Victim> others = new ArrayList<>(plan.candidates(cheaper.rights()));
+        boolean spared = others.removeIf(one -> cheaper.victims().gangs().contains(one.gang)
+                && !best.victims().gangs().contains(one.gang)
+                && !plan.hasLowestPriority(one.gang));
+        return spared ? find(plan, cheaper.rights(), others) : Optional.empty();
     }
 
     /** Returns whether the search with wider rights had the other's victims to choose, and may have spared them for their priority. */
@@ -194,8 +211,12 @@ final class ClaimSearch {
 
     private Optional<Preemption> find(PreemptionPlan plan, int level, Extent extent) {
         PreemptionRights rights = rights(level, extent);
+        return find(plan, rights, plan.candidates(rights));
+    }
+
+    private Optional<Preemption> find(PreemptionPlan plan, PreemptionRights rights, List<Victim> allowed) {
         VictimTrials trials = trials(plan, rights, claimant);
-        List<Victim> candidates = trials.useful(plan.candidates(rights));
+        List<Victim> candidates = trials.useful(allowed);
         Optional<Preemption> found = GrowthParts.of(claimant)
                 .flatMap(request -> sizes(plan, rights, trials, request, candidates).stream())
                 .flatMap(size -> {
@@ -210,7 +231,7 @@ final class ClaimSearch {
         // A claimant that fits on other devices, once the tasks there have stopped, borrows those.
         return found.filter(some -> some.victims().gangs().isEmpty()
                 || !rights.needsDeviceClass()
-                || trials(plan, rights(0, extent), trials.claimant())
+                || trials(plan, rights(0, rights.extent()), trials.claimant())
                         .fits(List.of())
                         .isEmpty());
     }

@@ -9,8 +9,13 @@ import java.util.List;
  * @param domainsMax the limit on its domains under which it was found, or 0
  */
 record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement placement, int domainsMax) {
+    /** Returns the other one only if that is better. */
+    Preemption orBetter(Preemption other) {
+        return other.isBetterThan(this) ? other : this;
+    }
+
     /** Compares it with one that the claimant has by another right: by closeness, by kind, by the victims' priorities, and by harm. */
-    boolean isBetterThan(Preemption other) {
+    private boolean isBetterThan(Preemption other) {
         if (domainsMax != other.domainsMax) {
             return other.domainsMax == 0 || (domainsMax > 0 && domainsMax < other.domainsMax);
         }

@@ -7,6 +7,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -14,6 +15,7 @@ import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.query.DisruptionBudgets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ final class PreemptionPlan {
 
     private final List<RunningGang> running;
     private final List<GangPlacement> gangs = new ArrayList<>();
+    private final Set<String> nodes = new TreeSet<>();
     private final List<Job> stoppedReplicas = new ArrayList<>();
     private final Map<Object, List<Victim>> candidates = new LinkedHashMap<>();
 
@@ -120,8 +123,17 @@ final class PreemptionPlan {
         return gangs;
     }
 
-    /** Returns whether what the plan knows of guarantees still holds for a job. */
-    boolean isCurrentFor(Job job) {
+    /** Returns whether what the plan knows of guarantees still holds for a job, and it has taken no node of a reservation that binds the job. */
+    boolean isCurrentFor(Job job, OpenNodes open) {
+        int deepest = tracker.tree().ancestry(job.getTenant()).size();
+        return (nodes.isEmpty()
+                        || open.forPreemptionBy(job, deepest).without(job.getUid()).reservations().all().stream()
+                                .allMatch(one ->
+                                        Collections.disjoint(one.reserved().nodes(), nodes)))
+                && hasCurrentGuarantees(job);
+    }
+
+    private boolean hasCurrentGuarantees(Job job) {
         return extended.isEmpty()
                 || (!tracker.tree().member(job.getTenant()).tenant().getPreemptLowerPriority()
                         && tracker.tree().path(job.getTenant()).containsAll(extended));
@@ -170,6 +182,7 @@ final class PreemptionPlan {
         evictions += ended.size();
         placements += gang.getPlacementsCount();
         gangs.add(gang.build());
+        gang.getPlacementsList().forEach(task -> nodes.add(task.getNode()));
         views.commit(DomainViews.allocations(tracker.state(), preemption.placement()), ended);
         usage.add(
                 claimant.accounts(),

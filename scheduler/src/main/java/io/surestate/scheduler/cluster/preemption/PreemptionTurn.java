@@ -208,7 +208,7 @@ final class PreemptionTurn implements QueueVisitor {
         }
         PreemptionPlan begun = plan.orElseGet(planning);
         plan = Optional.of(begun);
-        if (!begun.isCurrentFor(job)) {
+        if (!begun.isCurrentFor(job, open)) {
             full = true;
             return Optional.empty();
         }
