@@ -143,7 +143,8 @@ public final class ClusterQueue {
                 new PresentViews(),
                 planner,
                 new HeadReservations(tracker, planner, ends),
-                new SearchBudget(options.monotonicNanos()));
+                new SearchBudget(options.monotonicNanos()),
+                new MissedTurns());
         BrokenSliceRelease brokenSlices = new BrokenSliceRelease(tracker, pending);
         this.replacements = new Replacements(tracker, scheduler, backoff);
         this.starts = new Starts(parts, options.learns());
@@ -225,6 +226,7 @@ public final class ClusterQueue {
                 preallocator.followTenants();
             }
         }
+        noteChange(parts.missedTurns().follow(state, now));
         delayed.takeDue(now).forEach(this::reload);
         noteChange(pending.endDomainWaits(now, reservations()::has));
     }
@@ -270,6 +272,7 @@ public final class ClusterQueue {
                 delayed.set(uid, notBefore);
             }
         }
+        parts.missedTurns().update(job);
         preallocator.update(job);
         preemptions.follow(job);
         if (status.getFinishedMillis() != 0) {
@@ -335,7 +338,9 @@ public final class ClusterQueue {
                 Math.min(replacements.wakeAt(), Math.min(starts.wakeAt(), growth.wakeAt())));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
-                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
+                Math.min(
+                        timed == Long.MAX_VALUE ? timed : timed - offset,
+                        Math.min(delayed.earliest(), parts.missedTurns().nextMillis())),
                 Math.min(nextPreemptionMillis(), nextDomainWaitEndMillis()));
     }
 

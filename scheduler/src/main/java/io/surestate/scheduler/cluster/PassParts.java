@@ -15,4 +15,5 @@ record PassParts(
         PresentViews views,
         BackfillPlanner planner,
         HeadReservations heads,
-        SearchBudget budget) {}
+        SearchBudget budget,
+        MissedTurns missedTurns) {}

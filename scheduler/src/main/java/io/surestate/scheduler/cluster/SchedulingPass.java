@@ -197,7 +197,10 @@ final class SchedulingPass implements Capacity {
             waitingBorrower = Optional.of(entry.job());
             full = true;
         }
-        if (found.isPresent() && (waitingBorrower.isPresent() || !isCurrent(entry.job()))) {
+        if (found.isPresent()
+                && (waitingBorrower.isPresent()
+                        || !isCurrent(entry.job())
+                        || parts.missedTurns().holdsBack(entry.job()))) {
             parts.scheduler().undo();
             found = Optional.empty();
         }

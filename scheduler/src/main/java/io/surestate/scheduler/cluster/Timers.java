@@ -26,6 +26,10 @@ final class Timers {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }
 
+    boolean has(String uid) {
+        return byUid.containsKey(uid);
+    }
+
     /** Returns the earliest time, or {@link Long#MAX_VALUE} if there is none. */
     long earliest() {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().time();

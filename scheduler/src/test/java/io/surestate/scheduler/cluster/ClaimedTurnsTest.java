@@ -4,11 +4,14 @@ import static io.surestate.scheduler.cluster.TestCluster.HOUR;
 import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.PlaceGangRequest;
 import io.surestate.api.v1.PlaceGangResponse;
+import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.ClaimTurns;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.Tick;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import java.util.Collections;
@@ -29,8 +32,12 @@ class ClaimedTurnsTest extends RackFixture {
     }
 
     private void claim(String name) {
+        claim(name, "platform");
+    }
+
+    private void claim(String name, String principal) {
         cluster.cluster.apply(Envelope.newBuilder()
-                .setPrincipal("platform")
+                .setPrincipal(principal)
                 .setClaimTurns(ClaimTurns.newBuilder()
                         .setScheduler("mine")
                         .addClaim(cluster.live(name).getUid())));
@@ -111,8 +118,17 @@ class ClaimedTurnsTest extends RackFixture {
         claim("short");
         cluster.submit(TestCluster.job("t", "long", 1, 4, 2 * HOUR));
 
-        // Unlike settle(), this leaves the turn open, as it is until the external scheduler answers.
-        for (int pass = 0; pass < 3; pass++) {
+        passWithoutAnswers(4_500);
+
+        assertThat(cluster.live("short").getStatus().getTurn().getHold()).isNotEmpty();
+        assertThat(cluster.nodesOf("long")).isEmpty();
+        assertThat(cluster.queue.reservations().all().get(0).start()).isPresent();
+    }
+
+    /** Unlike {@link TestCluster#pass}, this leaves turns open, as they are until the external scheduler answers. */
+    private void passWithoutAnswers(long millis) {
+        for (long until = cluster.now() + millis; cluster.now() < until; cluster.cluster.advance(cluster.now() + 500)) {
+            cluster.cluster.apply(Envelope.newBuilder().setTick(Tick.getDefaultInstance()));
             cluster.queue.follow(cluster.state(), cluster.now());
             cluster.state().jobs().forEach(entry -> cluster.queue.update(entry.job()));
             cluster.queue.plan(NodeSignals.NONE).ifPresent(plan -> {
@@ -120,12 +136,51 @@ class ClaimedTurnsTest extends RackFixture {
                 cluster.queue.follow(cluster.state(), cluster.now());
                 cluster.queue.planned(plan, Collections.emptyMap());
             });
-            cluster.cluster.advance(cluster.now() + 1_500);
         }
+    }
 
-        assertThat(cluster.live("short").getStatus().getTurn().getHold()).isNotEmpty();
-        assertThat(cluster.nodesOf("long")).isEmpty();
-        assertThat(cluster.queue.reservations().all().get(0).start()).isPresent();
+    private void claimTheClusterEightTimes() {
+        racks("8");
+        for (int number = 0; number < 8; number++) {
+            cluster.submit(external(TestCluster.job("t", "j" + number, 8, 4, 0)));
+            claim("j" + number);
+        }
+        passWithoutAnswers(1_000);
+    }
+
+    @Test
+    void aSchedulerThatPlacesNothingHoldsOthersBackForOneTurn() {
+        claimTheClusterEightTimes();
+        cluster.submit(TestCluster.job("t", "small", 1, 1, 0));
+
+        passWithoutAnswers(LedgerLimits.TURN_MILLIS);
+
+        assertThat(cluster.nodesOf("small")).hasSize(1);
+    }
+
+    @Test
+    void aMissedTurnGoesToAnotherSchedulerAtOnce() {
+        claimTheClusterEightTimes();
+        cluster.submit(external(TestCluster.job("t", "theirs", 1, 1, 0)));
+        claim("theirs", "other");
+
+        passWithoutAnswers(LedgerLimits.TURN_MILLIS);
+
+        assertThat(cluster.live("theirs").getStatus().getTurn().getHold()).isNotEmpty();
+    }
+
+    @Test
+    void theNextTurnFollowsAMissedOneIfNobodyElseWaits() {
+        claimTheClusterEightTimes();
+        passWithoutAnswers(LedgerLimits.TURN_MILLIS);
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder()
+                        .setTenant("t")
+                        .setJob(cluster.live("j0").getUid())));
+
+        cluster.pass(MINUTE);
+
+        assertThat(cluster.startOf("j1")).isEqualTo(LedgerLimits.TURN_MILLIS + MissedTurns.PAUSE_MILLIS);
     }
 
     @Test
