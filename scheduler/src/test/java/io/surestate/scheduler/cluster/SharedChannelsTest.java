@@ -73,6 +73,22 @@ class SharedChannelsTest {
     }
 
     @Test
+    void aMemberThatWaitsKeepsNoGangFromGrowingInAnotherDomain() {
+        nodes("a", 8, "a1");
+        cluster.run(member("t", "prefill", 1, 8, 0));
+        nodes("b", 8, "b1");
+        Job.Builder elastic = job("t", "elastic", 2, 8, 0);
+        elastic.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        cluster.run(elastic);
+        cluster.run(member("t", "decode", 1, 8, 0));
+
+        nodes("b", 8, "b2");
+        cluster.pass(TestCluster.MINUTE);
+
+        assertThat(cluster.nodesOf("elastic")).containsExactly("b1", "b2");
+    }
+
+    @Test
     void aGangWithAChannelGrowsAfterANodeWasRemoved() {
         nodes("a", 8, "a1", "a2", "a3");
         Job.Builder elastic = job("t", "elastic", 4, 8, 10 * HOUR);

@@ -9,6 +9,7 @@ import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
+import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.BitSet;
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
  * @param untilMillis the timestamp from which the job can get a reservation, or no longer ends before a window
  */
 public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
-    private record Place(String tenant, BitSet nodes, List<Window> closed) {}
+    private record Place(String tenant, BitSet nodes, NamedChannelFilter channel, List<Window> closed) {}
 
     /** Returns them for the jobs that lack only resources and have no reservation, once for each tenant and set of nodes. */
     public static List<AwaitedNodes> of(
@@ -57,6 +58,7 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
             Place place = new Place(
                     job.getTenant(),
                     entry.requests().nodes(tracker),
+                    entry.requests().key.channel(),
                     calendar.closedTo(path, limit, entry.requests().key.needs()));
             AwaitedNodes known = byPlace.get(place);
             if ((known == null
@@ -66,6 +68,7 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
                             first -> planner.probeOutside(entry, place.closed()))) {
                 Predicate<String> nodes = tracker.eligibleNodes()
                         .contains(place.nodes())
+                        .and(node -> place.channel().isInDomain(tracker.spec(node)))
                         .and(node -> place.closed().stream().noneMatch(window -> window.hasNode(node)));
                 byPlace.put(place, new AwaitedNodes(job, nodes, Math.min(until, calendar.nextClosing(path, limit))));
             }
