@@ -90,6 +90,19 @@ class DataSetLocalityTest extends RackFixture {
     }
 
     @Test
+    void aJobThatPreemptsOnlyForQuotaGoesToItsCopy() {
+        racks("4");
+        cluster.tenant("lab", tenant -> tenant.setPreemptLowerPriority(true).setMax(TestCluster.devices("gpu", 4)));
+        Job.Builder low = TestCluster.job("lab", "low", 1, 4, 0);
+        assertThat(nodes(low)).containsExactly("a0");
+        Job.Builder urgent = held(TestCluster.job("lab", "urgent", 1, 4, 0), "a3");
+        urgent.getSpecBuilder().setPriority(1);
+        cluster.run(urgent);
+        cluster.pass(TestCluster.MINUTE);
+        assertThat(cluster.nodesOf("urgent")).containsExactly("a3");
+    }
+
+    @Test
     void closenessCountsMoreThanCopies() {
         racks("488");
 

@@ -111,10 +111,8 @@ final class ClaimSearch {
         PreemptionRights rights = found.rights();
         VictimTrials trials = new VictimTrials(
                 plan, rights, open.forPreemptionBy(claimant.job(), rights.level()), claimant, Optional.of(holders));
-        Optional<Preemption> near = new VictimSearch(plan, rights, trials)
-                .among(plan.candidates(rights).stream()
-                        .filter(victim -> VictimTrials.isOn(victim, holders::contains))
-                        .toList());
+        Optional<Preemption> near =
+                new VictimSearch(plan, rights, trials).among(trials.useful(plan.candidates(rights)));
         searches += trials.searches();
         double copyHarm = QuotaMeter.size(tracker.held(found.placement()).amounts()) * COPY_MILLIS;
         return near.filter(other -> !other.victims().gangs().isEmpty() && other.isNearlyAsGoodAs(found, copyHarm))
