@@ -48,6 +48,8 @@ record Controllers(Driver driver) {
         if (Drains.anyDue(driver.state(), driver.now())) {
             driver.cluster.apply(Envelope.newBuilder().setTick(Tick.getDefaultInstance()));
         }
+        new Repairs(driver).run();
+        new ExternalSchedulers(driver).run();
         for (String uid : driver.state().jobUids()) {
             driver.state().job(uid).ifPresent(this::reconcile);
         }
@@ -62,7 +64,7 @@ record Controllers(Driver driver) {
 
     /** Returns when the next timer is due. */
     long nextMillis() {
-        long next = Long.MAX_VALUE;
+        long next = Math.min(new Repairs(driver).nextMillis(), new ExternalSchedulers(driver).nextMillis());
         for (JobEntry entry : driver.state().jobs()) {
             next = Math.min(
                     next, JobTimers.of(entry.job(), driver.state().meta()).earliest());

@@ -2,8 +2,10 @@ package io.surestate.scheduler.cluster.rules;
 
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TextFormat;
+import io.surestate.api.Names;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
@@ -33,8 +35,8 @@ final class Descriptions {
         JobSpec spec = job.getSpec();
         JobSpec.Builder rest = spec.toBuilder()
                 .clearGroups()
-                .clearScheduler()
-                .clearType()
+                .setScheduler(spec.getScheduler().replace(Names.SCHEDULER_DEFAULT, ""))
+                .setType(spec.getType() == JobType.JOB_TYPE_BATCH ? JobType.JOB_TYPE_UNSPECIFIED : spec.getType())
                 .clearRetry()
                 .clearCheckpoint();
         return job.getName() + " of " + job.getTenant() + " "
@@ -47,6 +49,8 @@ final class Descriptions {
         return group.getName() + ": " + (group.getMinCount() == 0 ? "" : group.getMinCount() + "..") + group.getCount()
                 + " x " + task.cores() + "c" + task.gpus() + "g"
                 + (task.onA() > 0 ? "(a)" : task.onB() > 0 ? "(b)" : "")
+                + (Host.gigabits(group) == 0 ? "" : " " + Host.gigabits(group) + "G")
+                + (group.getDataSetsCount() == 0 ? "" : " data")
                 + (group.getSpares() == 0 ? "" : " spares: " + group.getSpares())
                 + (group.hasTopology() ? " " + of(group.getTopology()) : "");
     }
@@ -57,7 +61,7 @@ final class Descriptions {
         lines.add("nodes: "
                 + model.hosts.stream()
                         .map(host -> host.name() + "(r" + host.rack() + " " + host.gpus() + host.model()
-                                + (" " + host.pool()).stripTrailing() + ")")
+                                + (" " + host.pool()).stripTrailing() + host.equipment() + ")")
                         .collect(Collectors.joining(" ")));
         model.state
                 .policy()

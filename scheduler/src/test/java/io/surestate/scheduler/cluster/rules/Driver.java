@@ -1,15 +1,16 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.scheduler.virtual.VirtualScheduler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Runs the real queue on the real ledger, as a leader does. */
@@ -29,19 +30,25 @@ final class Driver {
 
     private final Controllers controllers = new Controllers(this);
     private final Observer observer;
+    private final NodeSignals signals;
+    private final Map<String, Job> changed = new TreeMap<>();
 
     private ClusterQueue queue;
-    private VirtualScheduler scheduler;
     private boolean passesEverySecond;
 
     /**
      * Says how a cluster is run.
      *
      * @param slowStops lets the queue go on planning while tasks are still stopping
-     * @param learns selects the packing policy of the servers, which takes most of a small cluster's time. Otherwise the queue packs by best fit
+     * @param learns selects the packing policy of the servers. Otherwise the queue packs by best fit
      * @param localCheckpoints makes each job of one task write a checkpoint to its node's own disk when it starts
      */
-    record Mode(boolean slowStops, boolean learns, boolean localCheckpoints) {}
+    record Mode(boolean slowStops, boolean learns, boolean localCheckpoints, Defect defect) {
+        @Override
+        public String toString() {
+            return "slowStops: " + slowStops + " learns: " + learns;
+        }
+    }
 
     Driver(List<Host> hosts, VirtualCluster cluster, Mode mode, Observer observer) {
         this.hosts = hosts;
@@ -50,17 +57,19 @@ final class Driver {
         this.mode = mode;
         this.observer = observer;
         this.queue = newQueue();
-        this.scheduler = connect();
+        this.signals = new DataSignals(hosts);
+        cluster.onJobChange(job -> changed.put(job.getUid(), job));
+        connect();
     }
 
     private ClusterQueue newQueue() {
         return mode.learns ? new ClusterQueue(new SplittableRandom(1)) : ClusterQueue.packingByBestFit();
     }
 
-    private VirtualScheduler connect() {
-        VirtualScheduler connected = new VirtualScheduler(cluster, queue);
-        state().jobs().forEach(entry -> queue.update(entry.job()));
-        return connected;
+    private void connect() {
+        changed.clear();
+        state().jobs().forEach(entry -> changed.put(entry.job().getUid(), entry.job()));
+        sync();
     }
 
     /** Makes the times of the passes independent of what happens. */
@@ -70,7 +79,7 @@ final class Driver {
 
     void newLeader() {
         queue = newQueue();
-        scheduler = connect();
+        connect();
         history.newLeader();
     }
 
@@ -97,8 +106,11 @@ final class Driver {
         return queue.reservations().all();
     }
 
+    /** Shows the queue the present state and time. */
     void sync() {
-        scheduler.sync();
+        queue.follow(mode.defect.seen(state()), now());
+        changed.values().forEach(job -> queue.update(mode.defect.seen(job)));
+        changed.clear();
     }
 
     void fail(Consumer<VirtualCluster> fault) {
@@ -136,7 +148,7 @@ final class Driver {
                 controllers.stopTasks();
             }
             controllers.run();
-            scheduler.sync();
+            sync();
 
             if (queue.nextPlanMillis() <= now()) {
                 plan();
@@ -152,10 +164,11 @@ final class Driver {
 
     private void plan() {
         List<BackfillReservation> before = reservations();
-        queue.plan(NodeSignals.NONE).ifPresent(plan -> {
+        mode.defect.prepare(queue, state());
+        queue.plan(signals).map(plan -> mode.defect.committed(plan, state())).ifPresent(plan -> {
             observer.planned(this, plan, before);
             cluster.commit(plan);
-            scheduler.sync();
+            sync();
             queue.planned(plan, Map.of());
         });
         if (!holders(before).equals(holders(reservations()))) {

@@ -1,7 +1,5 @@
 package io.surestate.scheduler.cluster.rules;
 
-import io.surestate.api.v1.FailedNode;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import java.util.ArrayList;
@@ -30,7 +28,7 @@ final class Entitlement {
         boolean waitsForDomain =
                 model.now < model.history.eligibleMillis(gang) + gang.spec().getDomainWaitMillis();
         int forGrowth = yields() ? ~leftTo(ahead) & (waitsForDomain ? ownRacks() : -1) : -1;
-        open = outsideWindows(model, taker) & ~avoided() & forGrowth;
+        open = outsideWindows(model, taker) & ~avoided() & forGrowth & new Channels(model, taker).withChannel();
         racksMax = waitsForDomain && taker.kind() == Taker.Kind.START
                 ? new ExhaustiveFit(model, Taker.start(gang))
                         .fewestRacks(model.inService)
@@ -104,11 +102,8 @@ final class Entitlement {
     }
 
     private int avoided() {
-        JobStatus status = taker.gang().status();
-        return Host.mask(status.getFailedNodesList().stream()
-                        .map(FailedNode::getNode)
-                        .toList())
-                | Host.mask(status.getRestart().getSuspectNodesList());
+        return taker.gang().failedNodes()
+                | Host.mask(taker.gang().status().getRestart().getSuspectNodesList());
     }
 
     private boolean yields() {
@@ -124,9 +119,6 @@ final class Entitlement {
 
     private int ownRacks() {
         int racks = Held.racks(taker.gang().held());
-        return model.hosts.stream()
-                .filter(host -> (racks >> host.rack() & 1) != 0)
-                .mapToInt(Host::bit)
-                .sum();
+        return model.nodes(host -> (racks >> host.rack() & 1) != 0);
     }
 }

@@ -16,6 +16,7 @@ final class EventGenerator {
     final JobGenerator jobs;
 
     private final Dice dice;
+    private final ExtraGenerator extras;
     private final Part part;
     private final int number;
     /** These events follow the last one, before any that is drawn. */
@@ -25,11 +26,12 @@ final class EventGenerator {
     private final List<Supplier<Scenario.Event>> kinds = new ArrayList<>();
 
     /** @param oneTenant keeps jobs from ending early, from which the tenant's predictions in the other part would learn */
-    EventGenerator(Dice dice, Theme theme, Part part, int number, boolean oneTenant) {
+    EventGenerator(Dice dice, ExtraGenerator extras, Theme theme, Part part, int number, boolean oneTenant) {
         this.dice = dice;
+        this.extras = extras;
         this.part = part;
         this.number = number;
-        this.jobs = new JobGenerator(dice, theme, part);
+        this.jobs = new JobGenerator(dice, extras, theme, part);
         int faults = theme == Theme.FAULTS || theme == Theme.BROKEN_SLICES ? 5 : 0;
         add(theme == Theme.BROKEN_SLICES ? 25 : 45, () -> submit(jobs.next()));
         add(dice.rate(3), this::array);
@@ -74,7 +76,8 @@ final class EventGenerator {
     }
 
     private Scenario.Event submit(Job job) {
-        return admitted(job, actions -> actions.submit(job));
+        Job submitted = extras.submitted(job);
+        return admitted(submitted, actions -> actions.submit(submitted));
     }
 
     /** An urgent job has time to get its reservations, and then a small one of its tenant arrives. It may need the whole maximum. */

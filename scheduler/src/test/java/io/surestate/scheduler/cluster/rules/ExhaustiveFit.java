@@ -16,6 +16,7 @@ final class ExhaustiveFit {
 
     private final Model model;
     private final Amounts[] tasks;
+    private final int[] gigabits;
     private final boolean[] spare;
     /** Holds the mask of the nodes that each slot could use in an empty cluster. */
     private final int[] eligible;
@@ -27,6 +28,7 @@ final class ExhaustiveFit {
     private final int ownRacks;
     private final int[] freeCores;
     private final int[] freeGpus;
+    private final int[] freeGigabits;
     private final int[] chosen;
     private int nodes;
     private int racksMax;
@@ -40,6 +42,7 @@ final class ExhaustiveFit {
         List<Slot> slots = taker.slots();
         Job job = taker.gang().job();
         tasks = new Amounts[slots.size()];
+        gigabits = new int[slots.size()];
         spare = new boolean[slots.size()];
         eligible = new int[slots.size()];
         tiedTo = new int[slots.size()];
@@ -47,6 +50,8 @@ final class ExhaustiveFit {
         chosen = new int[slots.size()];
         freeCores = new int[model.hosts.size()];
         freeGpus = new int[model.hosts.size()];
+        freeGigabits = new int[model.hosts.size()];
+        int ofChannel = new Channels(model, taker).ofNamedChannel();
         ownRacks = Held.racks(taker.kept());
         List<String> ties = slots.stream().map(slot -> slot.tie(job)).toList();
         Map<String, Integer> racks = new HashMap<>();
@@ -56,11 +61,13 @@ final class ExhaustiveFit {
         racks.remove("");
         for (int i = 0; i < slots.size(); i++) {
             tasks[i] = Amounts.of(slots.get(i).group());
+            gigabits[i] = Host.gigabits(slots.get(i).group());
             spare[i] = slots.get(i).isSpare();
             int first = ties.indexOf(ties.get(i));
             tiedTo[i] = first < i && !ties.get(i).isEmpty() ? first : -1;
             repeats[i] = i > 0
                     && tasks[i].equals(tasks[i - 1])
+                    && gigabits[i] == gigabits[i - 1]
                     && spare[i] == spare[i - 1]
                     && ties.get(i).equals(ties.get(i - 1));
             for (Host host : model.hosts) {
@@ -69,6 +76,7 @@ final class ExhaustiveFit {
                         && (pools.isEmpty() || pools.contains(host.pool()))
                         && racks.getOrDefault(ties.get(i), host.rack()) == host.rack()) {
                     eligible[i] |= host.bit()
+                            & ofChannel
                             & model.policy.partition(taker.gang())
                             & taker.gang().nodesWithCheckpoints();
                 }
@@ -80,6 +88,11 @@ final class ExhaustiveFit {
     ExhaustiveFit seekingDeadEnd(int firstSlots) {
         deadEndAt = firstSlots;
         repeats[firstSlots] = false;
+        return this;
+    }
+
+    ExhaustiveFit withoutNetwork() {
+        Arrays.fill(gigabits, 0);
         return this;
     }
 
@@ -110,11 +123,16 @@ final class ExhaustiveFit {
         for (Host host : model.hosts) {
             freeCores[host.number()] = Host.CORES;
             freeGpus[host.number()] = host.gpus();
+            freeGigabits[host.number()] = host.equipment().gigabits();
         }
         for (Gang gang : model.gangs) {
             for (Held held : gang.held()) {
                 if (!gone.test(held.id())) {
-                    take(held.host().number(), Amounts.of(held.slot().group()), 1);
+                    take(
+                            held.host().number(),
+                            Amounts.of(held.slot().group()),
+                            Host.gigabits(held.slot().group()),
+                            1);
                 }
             }
         }
@@ -155,15 +173,16 @@ final class ExhaustiveFit {
             if ((eligible[slot] & nodes & host.bit()) == 0
                     || freeCores[node] < task.cores()
                     || freeGpus[node] < task.gpus()
+                    || freeGigabits[node] < gigabits[slot]
                     || Integer.bitCount(withIt) > racksMax
                     || (tiedTo[slot] >= 0
                             && model.hosts.get(chosen[tiedTo[slot]]).rack() != host.rack())) {
                 continue;
             }
             chosen[slot] = node;
-            take(node, task, 1);
+            take(node, task, gigabits[slot], 1);
             boolean placed = place(slot + 1, withIt, taken.plus(Amounts.of(task.cores(), task.gpus(), host.model())));
-            take(node, task, -1);
+            take(node, task, gigabits[slot], -1);
             if (placed) {
                 return true;
             }
@@ -171,7 +190,8 @@ final class ExhaustiveFit {
         return false;
     }
 
-    private void take(int node, Amounts task, int times) {
+    private void take(int node, Amounts task, int network, int times) {
+        freeGigabits[node] -= times * network;
         freeCores[node] -= times * task.cores();
         freeGpus[node] -= times * task.gpus();
     }

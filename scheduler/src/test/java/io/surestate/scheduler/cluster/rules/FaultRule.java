@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 record FaultRule(Findings findings) {
     void check(Driver driver, Consumer<VirtualCluster> fault) {
         List<AdvanceReservation> coming = driver.state().policy().reservations().stream()
-                .filter(window -> window.getStartMillis() > driver.now())
+                .filter(window -> window.getStartMillis() > driver.now()
+                        && window.getMaintenance().isEmpty())
                 .toList();
         if (coming.isEmpty()) {
             return;

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -8,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,17 +23,43 @@ final class Findings {
     private final Map<Check, Tally> tallies = new EnumMap<>(Check.class);
     private final Map<Corner, Integer> corners = new EnumMap<>(Corner.class);
     private final int[] ratios = new int[RATIOS.length];
+    private final Map<Extra, Integer> extras = new EnumMap<>(Extra.class);
     private long seed;
+    private int clusters;
 
     private static final class Tally {
         final Set<Long> seeds = new LinkedHashSet<>();
         long exercised;
         final TreeSet<String> shortest =
                 new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+
+        void describe(String violation) {
+            shortest.add(violation);
+            if (shortest.size() > EXAMPLES) {
+                shortest.pollLast();
+            }
+        }
     }
 
-    void begin(long nextSeed) {
-        seed = nextSeed;
+    /** Returns the findings for one cluster, before it has run. */
+    static Findings of(long seed) {
+        Findings findings = new Findings();
+        findings.seed = seed;
+        findings.clusters = 1;
+        return findings;
+    }
+
+    void add(Findings other) {
+        other.tallies.forEach((check, theirs) -> {
+            Tally tally = tally(check);
+            tally.exercised += theirs.exercised;
+            tally.seeds.addAll(theirs.seeds);
+            theirs.shortest.forEach(tally::describe);
+        });
+        other.corners.forEach((corner, count) -> corners.merge(corner, count, Integer::sum));
+        other.extras.forEach((extra, count) -> extras.merge(extra, count, Integer::sum));
+        Arrays.setAll(ratios, bucket -> ratios[bucket] + other.ratios[bucket]);
+        clusters += other.clusters;
     }
 
     /** Counts a check that had something to judge. Only its first violation in a cluster is described. */
@@ -39,11 +67,7 @@ final class Findings {
         Tally tally = tally(check);
         tally.exercised++;
         if (!holds && tally.seeds.add(seed)) {
-            String text = "seed " + seed + " violates rule " + check.rule + ", " + check + ": " + description.get();
-            tally.shortest.add(text);
-            if (tally.shortest.size() > EXAMPLES) {
-                tally.shortest.pollLast();
-            }
+            tally.describe("seed " + seed + " violates rule " + check.rule + ", " + check + ": " + description.get());
         }
     }
 
@@ -57,12 +81,19 @@ final class Findings {
         tally(check).exercised++;
     }
 
-    /** Returns whether a violation lies in this corner, and then counts it. */
+    /** Returns whether a violation lies in this corner, and then counts the cluster. */
     boolean excuses(Corner corner, boolean applies) {
         if (applies) {
-            corners.merge(corner, 1, Integer::sum);
+            corners.put(corner, 1);
         }
         return applies;
+    }
+
+    /** Counts the cluster if this extra has had a part in a decision. */
+    void decided(Extra extra, BooleanSupplier has) {
+        if (!extras.containsKey(extra) && has.getAsBoolean()) {
+            extras.put(extra, 1);
+        }
     }
 
     void harm(long harm, long least) {
@@ -80,6 +111,19 @@ final class Findings {
     List<Check> unexercised() {
         return Stream.of(Check.values())
                 .filter(check -> tally(check).exercised == 0)
+                .toList();
+    }
+
+    List<Extra> idleExtras() {
+        return Stream.of(Extra.values())
+                .filter(extra -> !extras.containsKey(extra))
+                .toList();
+    }
+
+    /** Returns the corners that have excused more clusters than their ceilings allow. */
+    List<Corner> overused() {
+        return corners.keySet().stream()
+                .filter(corner -> corners.getOrDefault(corner, 0) > corner.ceiling(clusters))
                 .toList();
     }
 
@@ -117,6 +161,7 @@ final class Findings {
         for (int i = 0; i < RATIOS.length; i++) {
             text.append("  ").append(RATIOS[i]).append(": ").append(ratios[i]);
         }
-        return text.append("\nExcused: ").append(corners).toString();
+        return text.append("\nClusters: " + clusters + "\nExtras: " + extras + "\nExcused: " + corners)
+                .toString();
     }
 }

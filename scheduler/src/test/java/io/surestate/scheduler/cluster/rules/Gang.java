@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.Names;
 import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
@@ -44,6 +46,16 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
         return job().getStatus();
     }
 
+    /** Returns whether the built-in scheduler has the job. Of any other, the queue only grants the turn. */
+    boolean isOwn() {
+        return spec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
+    }
+
+    boolean isRigid() {
+        return spec().getGroupsList().stream()
+                .allMatch(group -> Slot.minimum(group) == group.getCount() && group.getSpares() == 0);
+    }
+
     TaskGroup group(String name) {
         return entry.group(name).orElseThrow();
     }
@@ -80,6 +92,11 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
                 : -1;
     }
 
+    int failedNodes() {
+        return Host.mask(
+                status().getFailedNodesList().stream().map(FailedNode::getNode).toList());
+    }
+
     long limit() {
         return spec().getTimeLimitMillis() == 0 ? FOR_EVER : spec().getTimeLimitMillis();
     }
@@ -94,6 +111,7 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
     boolean isWaiting(long now) {
         return status().getPhase() == JobPhase.JOB_PHASE_PENDING
                 && held.isEmpty()
+                && (isOwn() || (status().hasTurn() && status().getTurn().getNotBeforeMillis() <= now))
                 && !status().getThrottled()
                 && status().getNotBeforeMillis() <= now;
     }

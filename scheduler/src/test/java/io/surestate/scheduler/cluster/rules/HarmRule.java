@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Tenant;
+import io.surestate.scheduler.cluster.TestCluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +10,9 @@ import java.util.function.Predicate;
 /** Checks rule 3: preemption does the least harm. */
 record HarmRule(Findings findings, Model model, Step step) {
     private static final double TOLERANCE = 1.5;
+
+    /** A job is taken to idle this long while its data set is copied. */
+    private static final long COPY_MILLIS = 10 * TestCluster.MINUTE;
 
     /** @param taker is what the victims were taken for */
     void check(Taker taker) {
@@ -49,7 +53,7 @@ record HarmRule(Findings findings, Model model, Step step) {
         boolean reclaims = reclaim.isPresent()
                 || reclaiming.level(victims) <= step.room(model).level(Held.sum(step.placed()));
         Predicate<Gang> gangs = other -> other.running() && (!reclaims || foreign.test(other));
-        boolean near = taker.amounts().gpus() > 0 || taker.slots().stream().allMatch(Slot::isSliced);
+        boolean near = taker.isClose() || taker.slots().stream().allMatch(Slot::isSliced);
         if (near && taker.kind() == Taker.Kind.START && taker.slots().size() > 1) {
             int racks = Integer.bitCount(Held.racks(step.placed().stream()
                     .filter(held -> taker.slots().contains(held.slot()))
@@ -58,10 +62,21 @@ record HarmRule(Findings findings, Model model, Step step) {
                     new VictimSets(trial.onRacks(racks - 1), reclaim.isPresent() ? reclaiming : protection, gangs);
             report(Check.PREEMPTORS_GET_FEWEST_RACKS, closer, closer.any());
         }
-        checkCost(new VictimSets(near ? trial.onRacks(step.racks()) : trial, protection, gangs));
+        Trial anywhere = near ? trial.onRacks(step.racks()) : trial;
+        VictimSets all = new VictimSets(anywhere, protection, gangs);
+        int holders = model.nodesWithData(taker);
+        VictimSets nearData = holders == 0 ? all : new VictimSets(anywhere.onlyOn(holders), protection, gangs);
+        boolean hasData = (Held.nodes(step.placed()) & ~holders) == 0;
+        checkNeed(hasData ? nearData : all);
+        long copy = Held.sum(step.placed()).size() * COPY_MILLIS;
+        checkCost(Check.HARM_IS_NEAR_LEAST, all, hasData ? copy : 0);
+        if (holders != 0) {
+            findings.decided(Extra.DATA_SETS, () -> hasData);
+            checkCost(Check.COPY_OF_DATA_COUNTS_AS_HARM, nearData, hasData ? 0 : -copy);
+        }
     }
 
-    private void checkCost(VictimSets sets) {
+    private void checkNeed(VictimSets sets) {
         List<Victim> victims = step.victims();
         Optional<List<Victim>> fewer = sets.withFewer(victims);
         report(Check.NO_VICTIM_IS_SUPERFLUOUS, sets, fewer);
@@ -70,6 +85,11 @@ record HarmRule(Findings findings, Model model, Step step) {
                         .anyMatch(one -> !sets.lowerThan(one, victims).isEmpty())) {
             report(Check.LOWER_PRIORITY_GOES_FIRST, sets, sets.withLowerPriority(victims));
         }
+    }
+
+    /** @param saved is the harm of the copies that the step avoids and these sets may not, or its negative the other way round */
+    private void checkCost(Check check, VictimSets sets, long saved) {
+        List<Victim> victims = step.victims();
         Optional<List<Victim>> best = sets.cheapest().filter(cheapest -> !sparesHigherPriority(cheapest));
         if (best.isPresent()) {
             Victim.Cost cost = Victim.cost(victims, model.now);
@@ -79,8 +99,10 @@ record HarmRule(Findings findings, Model model, Step step) {
                     sets,
                     best.filter(any -> cost.kind().compareTo(least.kind()) > 0));
             if (cost.kind() == least.kind()) {
-                findings.harm(cost.harm(), least.harm());
-                report(Check.HARM_IS_NEAR_LEAST, sets, best.filter(any -> cost.harm() > TOLERANCE * least.harm()));
+                if (check == Check.HARM_IS_NEAR_LEAST) {
+                    findings.harm(cost.harm() - saved, least.harm());
+                }
+                report(check, sets, best.filter(any -> cost.harm() - saved > TOLERANCE * least.harm()));
             }
         }
     }

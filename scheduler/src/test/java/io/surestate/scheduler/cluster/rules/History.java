@@ -6,6 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.api.v1.Turn;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
@@ -27,6 +28,7 @@ final class History {
 
     private final VirtualCluster cluster;
     private final Map<String, OfJob> jobs = new HashMap<>();
+    private final Map<String, Long> missedMillis = new HashMap<>();
     private long lastPlace;
 
     private static final class OfJob {
@@ -43,6 +45,7 @@ final class History {
         boolean recovered;
         long paidOffMillis;
         boolean delayed;
+        int missedTurns;
     }
 
     History(VirtualCluster cluster) {
@@ -61,6 +64,8 @@ final class History {
             }
         }
         state.nominatedFor(entry.job().getUid()).forEach(one -> all.put(one.getId(), one));
+        state.hold(entry.job().getStatus().getTurn().getHold())
+                .ifPresent(hold -> state.heldBy(hold.getId()).forEach(one -> all.put(one.getId(), one)));
         state.sparesOf(entry.job().getUid()).forEach(one -> all.put(one.getId(), one));
         return List.copyOf(all.values());
     }
@@ -72,6 +77,11 @@ final class History {
     private void changed(Change change) {
         if (change instanceof Change.JobPut put) {
             review(put.job().getUid());
+            Turn turn = put.job().getStatus().getTurn();
+            if (turn.getMissed() > of(put.job().getUid()).missedTurns) {
+                missedMillis.put(turn.getClaimant(), cluster.timeMillis());
+            }
+            of(put.job().getUid()).missedTurns = turn.getMissed();
         } else if (change instanceof Change.AllocationRemoved removed) {
             review(removed.allocation().getTask().getJobUid());
         } else if (change instanceof Change.AllocationPut put) {
@@ -164,6 +174,11 @@ final class History {
     /** Returns the place of a task or a spare in the order of seniority, or 0 if it has none. */
     long place(String uid, Slot slot) {
         return of(uid).places.getOrDefault(slot.group().getName() + "/" + slot.index(), 0L);
+    }
+
+    /** Returns when the principal that claims this job's turn last let any turn pass, or 0. */
+    long missedMillis(Gang gang) {
+        return missedMillis.getOrDefault(gang.status().getTurn().getClaimant(), 0L);
     }
 
     long lastPlace() {

@@ -26,8 +26,25 @@ record IdleRule(Findings findings) {
                 .find(givenUp::contains, model.inService, ExhaustiveFit.ANY_RACKS, any -> true);
         if (free.isEmpty()) {
             findings.exercised(check);
+            findings.decided(
+                    Extra.BANDWIDTH,
+                    () -> new ExhaustiveFit(model, taker)
+                            .withoutNetwork()
+                            .find(givenUp::contains, model.inService, ExhaustiveFit.ANY_RACKS, any -> true)
+                            .isPresent());
             return true;
         }
+        int nodes = Host.mask(free.get().stream().map(Host::name).toList());
+        findings.decided(Extra.IMEX_CHANNELS, () -> (nodes & ~new Channels(model, taker).withChannel()) != 0);
+        findings.decided(
+                Extra.MAINTENANCE,
+                () -> (nodes
+                                & model.policy.closedNodes(
+                                        taker.gang(),
+                                        model.now,
+                                        taker.millis(model.now),
+                                        window -> !window.getMaintenance().isEmpty()))
+                        != 0);
         countWhatForbids(model, taker, free.get());
         Trial trial = Trial.entitled(model, taker);
         Optional<List<Host>> fit = trial.find(List.of(), 0);
@@ -89,7 +106,7 @@ record IdleRule(Findings findings) {
 
     void checkWindows(Model model) {
         for (Gang gang : model.gangs) {
-            int closed = model.policy.closedNodes(gang, model.now, 1);
+            int closed = model.policy.clearedNodes(gang, model.now);
             long expires = gang.status().getExpiresMillis();
             if (closed != 0 && gang.running() && (expires == 0 || expires > model.now + EXPIRING_MILLIS)) {
                 findings.check(

@@ -13,6 +13,7 @@ import io.surestate.scheduler.cluster.TestCluster;
 /** Generates the jobs of one part. */
 final class JobGenerator {
     private final Dice dice;
+    private final ExtraGenerator extras;
     private final Part part;
     private final int elastic;
     private final int sliced;
@@ -28,8 +29,9 @@ final class JobGenerator {
     private final int smallJobs;
     private int count;
 
-    JobGenerator(Dice dice, Theme theme, Part part) {
+    JobGenerator(Dice dice, ExtraGenerator extras, Theme theme, Part part) {
         this.dice = dice;
+        this.extras = extras;
         this.part = part;
         elastic = theme == Theme.BROKEN_SLICES ? 80 : dice.rate(30);
         sliced = theme == Theme.BROKEN_SLICES ? 80 : dice.rate(15);
@@ -100,6 +102,7 @@ final class JobGenerator {
         if (!plain) {
             addOptions(spec);
         }
+        extras.addTo(spec, part);
         return job.build();
     }
 

@@ -22,7 +22,23 @@ record Judge(Findings findings) implements Observer {
     }
 
     private void check(Model model, Step step, List<BackfillReservation> before) {
+        findings.decided(Extra.SERVERS_PACKING, () -> model.mode().learns());
+        if (step.taker().isEmpty()) {
+            step.victims()
+                    .forEach(victim -> findings.check(
+                            Check.ONLY_WINDOWS_EVICT_FOR_NOBODY,
+                            model,
+                            (Held.nodes(victim.gang().held()) & model.policy.clearedNodes(victim.gang(), model.now))
+                                    != 0,
+                            step::toString));
+        }
         step.taker().ifPresent(taker -> {
+            findings.decided(Extra.CLAIMED_TURNS, () -> !taker.gang().isOwn());
+            long missed = model.history.missedMillis(taker.gang());
+            if (missed != 0) {
+                findings.check(Check.MISSED_TURN_GOES_TO_OTHERS, model, missed < model.now, step::toString);
+            }
+            new PreferenceRule(findings, model, step).check(taker);
             new LimitsRule(
                             (check, holds, problem) -> findings.check(check, model, holds, problem),
                             findings::excuses,
@@ -45,6 +61,7 @@ record Judge(Findings findings) implements Observer {
         idle.checkReservations(model);
         idle.checkWindows(model);
         for (Taker taker : Takers.of(model)) {
+            findings.decided(Extra.LOCAL_CHECKPOINTS, () -> taker.gang().nodesWithCheckpoints() != -1);
             if (idle.check(model, taker)) {
                 new GuaranteeRule(findings, model).checkAtRest(taker);
             }

@@ -136,7 +136,7 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
     private boolean slicesAloneAreWithin(int racks) {
         List<Held> sliced =
                 step.placed().stream().filter(held -> held.slot().isSliced()).toList();
-        return taker.amounts().gpus() == 0 && !sliced.isEmpty() && Integer.bitCount(Held.racks(sliced)) <= racks;
+        return !taker.isClose() && !sliced.isEmpty() && Integer.bitCount(Held.racks(sliced)) <= racks;
     }
 
     private void report(Check check, boolean holds, Supplier<String> problem) {

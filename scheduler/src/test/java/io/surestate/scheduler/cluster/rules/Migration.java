@@ -7,6 +7,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -20,7 +21,7 @@ record Migration(Driver driver, Host drained) {
     void move(String uid) {
         Model model = Model.of(driver);
         model.gang(uid)
-                .filter(gang -> gang.running() && !gang.job().hasReplicaOf())
+                .filter(gang -> gang.isOwn() && gang.running() && !gang.job().hasReplicaOf())
                 .filter(gang -> gang.held().stream()
                         .allMatch(held -> driver.state()
                                 .node(held.host().name())
@@ -82,12 +83,16 @@ record Migration(Driver driver, Host drained) {
                     .setIndex(slot.index())
                     .setNode(node.node().getName())
                     .setNodeEpoch(node.node().getStatus().getEpoch())
-                    .setClaim(claim(Amounts.of(slot.group()), taken));
+                    .setClaim(claim(slot.group(), taken));
         }
     }
 
-    private static Claim claim(Amounts task, List<Claim> taken) {
+    private static Claim claim(TaskGroup group, List<Claim> taken) {
+        Amounts task = Amounts.of(group);
         Claim.Builder claim = Claim.newBuilder();
+        if (Host.gigabits(group) > 0) {
+            claim.addNicsBuilder().setNic(Host.NIC).setBitsPerSecond(Host.gigabits(group) * Host.GIGABIT);
+        }
         IntStream.range(0, Host.CORES)
                 .filter(id -> taken.stream()
                         .flatMap(one -> one.getCoresList().stream())

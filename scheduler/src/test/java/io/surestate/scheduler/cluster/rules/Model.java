@@ -100,6 +100,28 @@ final class Model {
         return gangs.stream().filter(gang -> gang.uid().equals(uid)).findFirst();
     }
 
+    int nodes(Predicate<Host> selected) {
+        return hosts.stream().filter(selected).mapToInt(Host::bit).sum();
+    }
+
+    /** Returns the nodes that the start of a rigid gang prefers for its data sets. They do not include those on which it has failed. */
+    int nodesWithData(Taker taker) {
+        Gang gang = taker.gang();
+        return taker.kind() == Taker.Kind.START
+                        && gang.isRigid()
+                        && gang.spec().getGroupsList().stream().anyMatch(group -> group.getDataSetsCount() > 0)
+                ? nodes(host -> host.equipment().hasData()) & ~gang.failedNodes()
+                : 0;
+    }
+
+    int claimedGigabits(Host host) {
+        return gangs.stream()
+                .flatMap(gang -> gang.held().stream())
+                .filter(held -> held.host().equals(host))
+                .mapToInt(held -> Host.gigabits(held.slot().group()))
+                .sum();
+    }
+
     List<Gang> waiting() {
         return gangs.stream().filter(gang -> gang.isWaiting(now)).toList();
     }

@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClassLimits;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Tenant;
@@ -61,7 +63,9 @@ final class Policy {
 
     /** Returns the deepest level of guarantee with which the job could preempt. */
     int deepestLevel(Gang gang) {
-        return isPreemptible(gang) ? 0 : ancestry(gang.tenant()).size();
+        return isPreemptible(gang) || !gang.isOwn()
+                ? 0
+                : ancestry(gang.tenant()).size();
     }
 
     List<JobClass> classes(Gang gang) {
@@ -163,16 +167,57 @@ final class Policy {
 
     /** Leaves out the windows that have one of these nodes. */
     int closedNodes(Gang gang, long now, long millis, int nodes) {
+        return closedNodes(gang, now, millis, window -> (Host.mask(window.getNodesList()) & nodes) == 0);
+    }
+
+    int closedNodes(Gang gang, long now, long millis, Predicate<AdvanceReservation> counts) {
         int closed = 0;
         for (AdvanceReservation window : state.policy().reservations()) {
-            if ((Host.mask(window.getNodesList()) & nodes) == 0
-                    && window.getStartMillis() < now + millis
+            if (counts.test(window)
+                    && start(window, now) < now + millis
                     && window.getStartMillis() + window.getDurationMillis() > now
                     && window.getTenantsList().stream().noneMatch(tenant -> isBelow(gang, tenant))) {
                 closed |= Host.mask(window.getNodesList());
             }
         }
         return closed;
+    }
+
+    /** Returns the nodes from which a window that has begun evicts the job. A maintenance waits for it instead. */
+    int clearedNodes(Gang gang, long now) {
+        return gang.isOwn()
+                ? closedNodes(gang, now, 1, window -> window.getMaintenance().isEmpty())
+                : 0;
+    }
+
+    boolean hasOpenWindow(Gang gang, long now) {
+        return state.policy().reservations().stream()
+                .anyMatch(window -> window.getStartMillis() <= now
+                        && window.getStartMillis() + window.getDurationMillis() > now
+                        && window.getTenantsList().stream().anyMatch(tenant -> isBelow(gang, tenant)));
+    }
+
+    /** The window of a maintenance begins as soon as the time limits leave its nodes empty. */
+    private long start(AdvanceReservation window, long now) {
+        return window.getMaintenance().isEmpty()
+                ? window.getStartMillis()
+                : Math.min(
+                        window.getStartMillis(),
+                        window.getNodesList().stream()
+                                .flatMap(node -> state.node(node).orElseThrow().allocations().stream())
+                                .filter(one -> one.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
+                                .mapToLong(one -> end(one, now))
+                                .reduce(now, Math::max));
+    }
+
+    private long end(Allocation allocation, long now) {
+        return state.job(allocation.getTask().getJobUid())
+                .map(entry -> new Gang(entry, List.of(), false))
+                .map(gang -> gang.status().getExpiresMillis() == 0
+                                || allocation.getState() == AllocationState.ALLOCATION_STATE_NOMINATED
+                        ? now + gang.limit()
+                        : gang.status().getExpiresMillis())
+                .orElse(Gang.FOR_EVER);
     }
 
     long reserveAfterMillis() {

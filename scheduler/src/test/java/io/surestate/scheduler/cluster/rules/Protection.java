@@ -144,6 +144,9 @@ final class Protection {
 
     private int level(Gang victim, int covered) {
         Policy policy = model.policy;
+        if (!taker.isOwn() || !victim.isOwn()) {
+            return NEVER;
+        }
         if (!reclaimsOnly && policy.preemptsByClass(taker, victim)) {
             return 0;
         }

@@ -7,6 +7,7 @@ import io.surestate.api.v1.TenantUpdate;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.estimate.StartTrials;
 import io.surestate.scheduler.estimate.Suggestion;
@@ -90,7 +91,11 @@ record ReasonRule(Findings findings, Driver driver, Dice dice) {
     }
 
     private boolean hasStarted(Job job) {
-        return driver.history.startedMillis(job) >= driver.now() - Driver.PAUSE_MILLIS;
+        return driver.history.startedMillis(job) >= driver.now() - Driver.PAUSE_MILLIS
+                || driver.state()
+                        .job(job.getUid())
+                        .filter(entry -> JobFacts.hasItsTurn(entry.job()))
+                        .isPresent();
     }
 
     private QueueSnapshot snapshot(Job job) {

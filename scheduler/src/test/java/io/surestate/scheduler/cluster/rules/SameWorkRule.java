@@ -27,7 +27,7 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
                 new Driver(
                         base.hosts,
                         cluster,
-                        new Driver.Mode(true, base.mode.learns(), base.mode.localCheckpoints()),
+                        new Driver.Mode(true, base.mode.learns(), base.mode.localCheckpoints(), base.mode.defect()),
                         narrator),
                 narrator);
     }

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Generates the nodes and parts of a cluster. */
-record ScenarioGenerator(Dice dice, boolean localCheckpoints) {
-    private static final int LEARNING_PERCENT = Integer.getInteger("rules.learning", 4);
-
+record ScenarioGenerator(Dice dice, ExtraGenerator extras, Defect defect) {
     Scenario generate() {
         boolean split = dice.percent(30);
         boolean byModel = split && dice.percent(35);
@@ -27,14 +25,19 @@ record ScenarioGenerator(Dice dice, boolean localCheckpoints) {
             parts.add(part(policy, byModel, oneTenant, partitioned));
         }
         List<EventGenerator> generators = IntStream.range(0, parts.size())
-                .mapToObj(number -> new EventGenerator(dice, theme, parts.get(number), number, oneTenant))
+                .mapToObj(number -> new EventGenerator(dice, extras, theme, parts.get(number), number, oneTenant))
                 .toList();
         List<Scenario.Event> events = new ArrayList<>();
         int count = dice.between(8, 30) + (split ? 8 : 0);
         while (events.size() < count) {
             events.add(dice.of(generators).next());
         }
-        Driver.Mode mode = new Driver.Mode(dice.percent(30), dice.percent(LEARNING_PERCENT), localCheckpoints);
+        extras.addMaintenances(parts, events);
+        Driver.Mode mode = new Driver.Mode(
+                dice.percent(30),
+                dice.percent(4) || extras.has(Extra.SERVERS_PACKING),
+                extras.has(Extra.LOCAL_CHECKPOINTS),
+                defect);
         return new Scenario(hosts, parts, settings(), mode, events, generators.get(0).jobs);
     }
 
@@ -61,7 +64,10 @@ record ScenarioGenerator(Dice dice, boolean localCheckpoints) {
                     isB ? "b" : "a",
                     dice.percent(small) ? 2 : 4,
                     part,
-                    byPool ? "p" + part : ""));
+                    byPool ? "p" + part : "",
+                    extras.equipment(split
+                            && firstOfSecondPart % rackSize != 0
+                            && number / rackSize == firstOfSecondPart / rackSize)));
         }
         return hosts;
     }

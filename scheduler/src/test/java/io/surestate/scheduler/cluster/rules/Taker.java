@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,13 @@ record Taker(Gang gang, Kind kind, List<Slot> slots, List<Held> givenUp) {
             sum = sum.plus(Amounts.of(slot.group()));
         }
         return sum;
+    }
+
+    /** Returns whether its devices, its type or its service keep all its tasks on few racks. */
+    boolean isClose() {
+        return amounts().gpus() > 0
+                || gang.spec().getType() == JobType.JOB_TYPE_AI_TRAINING
+                || gang.job().hasReplicaOf();
     }
 
     /** Returns whether it adds to a gang that goes on running. */

@@ -18,12 +18,13 @@ final class Takers {
         for (Gang gang : model.gangs) {
             if (gang.isWaiting(model.now)) {
                 takers.add(Taker.start(gang));
-            } else if (gang.running() && !model.history.mayDelayGrowth(gang)) {
+            } else if (gang.isOwn() && gang.running() && !model.history.mayDelayGrowth(gang)) {
                 for (TaskGroup group : gang.spec().getGroupsList()) {
                     addGrowth(model, gang, group, takers);
                     addSpares(gang, group, takers);
                 }
-            } else if (gang.status().getPhase() == JobPhase.JOB_PHASE_NOMINATED
+            } else if (gang.isOwn()
+                    && gang.status().getPhase() == JobPhase.JOB_PHASE_NOMINATED
                     && gang.status().getRestart().getMissingTasks() > 0) {
                 addReplacements(gang, takers);
             }

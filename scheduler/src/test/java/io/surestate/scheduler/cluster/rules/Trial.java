@@ -58,6 +58,10 @@ final class Trial {
                 racksMax);
     }
 
+    Trial onlyOn(int nodes) {
+        return new Trial(model, taker, level -> nodesAtLevel.applyAsInt(level) & nodes, reservedQuota, racksMax);
+    }
+
     Trial onRacks(int racks) {
         return new Trial(model, taker, nodesAtLevel, reservedQuota, Math.min(racks, racksMax));
     }

@@ -1,0 +1,14 @@
+package io.surestate.scheduler.cluster.rules;
+
+/** The features that only some clusters have. A run demands that each has decided something. */
+enum Extra {
+    CLAIMED_TURNS,
+    MAINTENANCE,
+    IMEX_CHANNELS,
+    DATA_SETS,
+    BANDWIDTH,
+    LOCAL_CHECKPOINTS,
+
+    /** The queue packs by the policy of the servers, which learns. Otherwise it packs by best fit. */
+    SERVERS_PACKING
+}
