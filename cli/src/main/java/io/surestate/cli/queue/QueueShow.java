@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         description = "Show each tenant's use and fair share, and which jobs start next and when.",
         footer = {
             "",
-            "SHARE is the tenant's dominant share of the cluster, averaged with its past usage; TARGET SHARE is what its weight gives it among the tenants with jobs. OWED is the unused part of its guarantee that queued jobs request.",
+            "SHARE is the tenant's dominant share of the cluster in the recent past; TARGET SHARE is what its weight gives it among the tenants with jobs. OWED is the unused part of its guarantee that queued jobs request.",
             "",
             "Examples:",
             "  ssctl queue",

@@ -57,8 +57,8 @@ public interface SchedulingLimits {
     /** Kinds and classes of devices in one quota. */
     int QUOTA_DEVICES_MAX = 16;
 
-    /** Tenants whose past usage the leader remembers. */
-    int RECENT_TENANTS_MAX = 10_000;
+    /** Entries of imported usage in one tenant. */
+    int PAST_USAGE_ENTRIES_MAX = 10_000;
 
     /** Advance reservations. */
     int RESERVATIONS_MAX = 256;

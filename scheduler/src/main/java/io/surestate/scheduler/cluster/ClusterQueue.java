@@ -208,7 +208,7 @@ public final class ClusterQueue {
 
     /** Returns a queue without state or jobs that knows what this one has learned, and leaves these jobs alone. */
     public ClusterQueue emptied(SetAsideJobs setAside) {
-        return new ClusterQueue(options, history, tracker.idlePast(timestamp()), recurringJobs(), setAside);
+        return new ClusterQueue(options, history, tracker.past().released(), recurringJobs(), setAside);
     }
 
     SetAsideJobs setAside() {
@@ -221,6 +221,7 @@ public final class ClusterQueue {
         if (!state.equals(tracker.state())) {
             noteChange(!state.growing().isEmpty());
             pending.follow(state, now);
+            tracker.past().follow(state, tracker.nodes(), timestamp());
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (options.learns()) {
                 preallocator.followTenants();
@@ -300,11 +301,16 @@ public final class ClusterQueue {
         tracker.state().job(uid).map(JobEntry::job).ifPresent(this::update);
     }
 
-    /** Replaces what the queue has learned so far. */
+    /** Replaces the run times that the queue has learned so far. */
     public void learn(PastJobs past) {
         history.replaceWith(past.runTimes());
         pending.queue().historyChanged();
-        tracker.restore(past.usage(), timestamp());
+        starts.queueChanged();
+    }
+
+    /** Takes the usage of the allocations that were released up to the state that it has followed last. */
+    public void setReleasedUsage(DecayedUsage released) {
+        tracker.past().setReleased(released);
         starts.queueChanged();
     }
 

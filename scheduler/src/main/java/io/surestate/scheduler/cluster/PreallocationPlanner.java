@@ -257,16 +257,6 @@ final class PreallocationPlanner {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the capacity of the kept nodes on which no other tenant runs anything. */
-    Quantities capacityLeftFree(PreallocatedNodes kept) {
-        return capacity(kept.names().stream()
-                .filter(name -> tracker.state().node(name).stream()
-                        .flatMap(node -> node.allocations().stream())
-                        .allMatch(allocation ->
-                                allocation.getTenant().equals(kept.job().tenant())))
-                .toList());
-    }
-
     private Quantities capacity(Collection<String> nodes) {
         return nodes.stream()
                 .map(node -> tracker.meter().capacity(tracker.spec(node)))

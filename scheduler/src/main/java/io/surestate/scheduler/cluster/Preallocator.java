@@ -12,7 +12,6 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.recurring.RecurringJob;
 import io.surestate.scheduler.recurring.RecurringJobs;
-import io.surestate.scheduler.recurring.Rhythm;
 import io.surestate.scheduler.tenant.TenantTree;
 import java.util.Comparator;
 import java.util.List;
@@ -103,9 +102,7 @@ final class Preallocator {
         refreshedAtInventory = tracker.inventoryChangeCount();
         refreshedAt = now;
         List<RecurringJob> expected = limited(recurring.expected(now));
-        List<PreallocatedNodes> before = published;
-        List<PreallocatedNodes> next = withoutStarving(planner.plan(expected, before, now), now);
-        before.stream().filter(old -> isOver(old, next)).forEach(old -> charge(old, expected, now));
+        List<PreallocatedNodes> next = withoutStarving(planner.plan(expected, published, now), now);
         published = next;
         tracker.setPreallocated(
                 next.stream().filter(kept -> !kept.names().isEmpty()).toList());
@@ -174,28 +171,5 @@ final class Preallocator {
         return wholly
                 ? PreallocatedNodes.none(kept.job(), "an overdue job needs the nodes")
                 : kept.yieldingTo(overdue.requests().key.needs());
-    }
-
-    private static boolean isOver(PreallocatedNodes old, List<PreallocatedNodes> next) {
-        return !old.names().isEmpty()
-                && next.stream()
-                        .noneMatch(kept -> kept.job().isSameJob(old.job())
-                                && kept.job().rhythm().start()
-                                        < old.job().rhythm().end()
-                                && !kept.names().isEmpty());
-    }
-
-    /**
-     * Charges the tenant for the time that the nodes stood idle. If the job did not come, it also charges the job's
-     * usual run time.
-     */
-    private void charge(PreallocatedNodes over, List<RecurringJob> expected, long now) {
-        Rhythm rhythm = over.job().rhythm();
-        boolean missed = now >= rhythm.end() && expected.stream().noneMatch(over.job()::isSameJob);
-        long waited = Math.min(now, rhythm.end()) - rhythm.start();
-        if (waited > 0) {
-            long charged = waited + (missed ? over.job().runTime() : 0);
-            tracker.past().charge(over.job().tenant(), planner.capacityLeftFree(over), now - charged, now, now);
-        }
     }
 }

@@ -84,11 +84,11 @@ public record QueueSnapshot(
         Set<String> listed = tenants.stream()
                 .map(status -> status.getTenant().getName())
                 .collect(Collectors.toCollection(TreeSet::new));
-        return past.tenants().stream()
+        return past.shares().stream()
                 .filter(name -> !QuotaAccounts.isOfUser(name) && !listed.contains(name))
                 .map(name -> TenantStatus.newBuilder()
                         .setTenant(Tenant.newBuilder().setName(name))
-                        .setDecayedCpuSeconds(past.cpuSeconds(past.average(name, now())))
+                        .setDecayedCpuSeconds(DecayedUsage.cpuSeconds(past.of(name, now())))
                         .build())
                 .toList();
     }

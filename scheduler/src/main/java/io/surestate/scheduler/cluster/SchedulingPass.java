@@ -70,7 +70,7 @@ final class SchedulingPass implements Capacity {
         this.parts = parts;
         this.tracker = parts.tracker();
         this.now = calendar.now();
-        this.shares = tracker.fairShare(now);
+        this.shares = parts.pending().fairShare(now);
         this.quota = tracker.usage().overlay();
         this.reservations = new PassReservations(parts, quota, now);
         this.restrictions = new PassRestrictions(tracker, calendar, reservations);

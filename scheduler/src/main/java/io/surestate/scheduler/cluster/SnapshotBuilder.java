@@ -43,7 +43,7 @@ final class SnapshotBuilder {
             BackfillReservations reservations,
             Predicate<Job> selected,
             int limit) {
-        FairShare shares = tracker.fairShare(now);
+        FairShare shares = pending.fairShare(now);
         pending.queue()
                 .visit(now, shares, SchedulingLimits.ESTIMATED_JOBS_MAX, job -> visit(job, shares, selected, limit));
         TenantReport report = new TenantReport(tracker.usage(), tracker.fairShare(now));
@@ -56,7 +56,7 @@ final class SnapshotBuilder {
                 tracker.state(),
                 clusterMillis,
                 history,
-                tracker.past().copy(),
+                tracker.past().released(),
                 reservations,
                 tracker.preallocated(),
                 List.copyOf(first),

@@ -1,32 +1,50 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
-import io.surestate.api.limits.SchedulingLimits;
-import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Device;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * Keeps each tenant's own usage as an exponential moving average over time. Times are in milliseconds. Not thread-safe.
+ * Sums amounts times milliseconds by {@link QuotaAccounts#share share} and resource. Usage fades at the end of each half hour, which is
+ * the resolution of the ledger's sums, so those give the same result as the allocations from which they were made. A resource is one of
+ * a quota, or a {@link #model model} of devices. Times are timestamps. Not thread-safe.
  */
 public final class DecayedUsage {
-    /** The account that changed least recently comes first. */
-    private final Map<String, Account> accounts = new LinkedHashMap<>();
+    private static final long STEP_MILLIS = Duration.ofMinutes(30).toMillis();
+    private static final String MODEL = "model ";
 
+    private final Map<String, Map<String, Sum>> byShare = new TreeMap<>();
     private long halfLife;
 
-    /** The average at one moment, and what is used from then on. */
-    private record Account(long time, Map<String, Double> average, Quantities current) {}
+    /** The usage is what is held times {@link #window}, plus a remainder that has faded up to a step. */
+    private record Sum(double held, double remainder, long step) {}
 
     public DecayedUsage(long halfLife) {
         this.halfLife = halfLife;
     }
 
+    /** Returns the resource for the devices that the ledger's sums list under this name. */
+    public static String model(String summedAs) {
+        return MODEL + summedAs;
+    }
+
+    /** Returns the name under which the ledger's sums list a device. */
+    public static String summedAs(Device device) {
+        return (device.getModel() + " " + device.getPartition()).strip();
+    }
+
+    public static boolean isModel(String resource) {
+        return resource.startsWith(MODEL);
+    }
+
     public DecayedUsage copy() {
         DecayedUsage copy = new DecayedUsage(halfLife);
-        copy.accounts.putAll(accounts);
+        byShare.forEach((share, sums) -> copy.byShare.put(share, new LinkedHashMap<>(sums)));
         return copy;
     }
 
@@ -38,73 +56,60 @@ public final class DecayedUsage {
         halfLife = changed;
     }
 
-    public Set<String> tenants() {
-        return Collections.unmodifiableSet(accounts.keySet());
+    public Set<String> shares() {
+        return Collections.unmodifiableSet(byShare.keySet());
     }
 
-    /** Records that the tenant uses this much from now on. */
-    public void use(String tenant, Quantities current, long now) {
-        put(tenant, new Account(now, average(tenant, now), current));
+    /** Adds amounts that were held between two moments. */
+    public void add(String share, Map<String, ? extends Number> amounts, long from, long to) {
+        add(share, amounts, 0, window(to) - window(from) * kept(step(from), step(to)), step(to));
     }
 
-    /** Adds usage between two past moments. */
-    public void charge(String tenant, Quantities amounts, long from, long to, long now) {
-        Map<String, Double> held = new LinkedHashMap<>();
-        amounts.amounts().forEach((resource, amount) -> held.put(resource, amount.doubleValue()));
-        charge(tenant, held, from, to, now);
+    /** Adds amounts that are held since a moment, or with the sign -1 takes that back. */
+    public void hold(String share, Map<String, ? extends Number> amounts, long since, int sign) {
+        add(share, amounts, sign, -sign * window(since), step(since));
     }
 
-    /** Adds usage of which the mean between two past moments is known. */
-    public void charge(String tenant, Map<String, Double> mean, long from, long to, long now) {
-        double weight = decay(now - to) - decay(now - Math.min(from, to));
-        Map<String, Double> average = average(tenant, now);
-        mean.forEach((resource, amount) -> average.merge(resource, weight * amount, Double::sum));
-        setAverage(tenant, average, now);
+    private void add(String share, Map<String, ? extends Number> amounts, int held, double millis, long step) {
+        Map<String, Sum> sums = byShare.computeIfAbsent(share, _ -> new LinkedHashMap<>());
+        amounts.forEach((resource, amount) -> sums.merge(
+                resource, new Sum(held * amount.doubleValue(), millis * amount.doubleValue(), step), this::plus));
     }
 
-    /** Raises each average to that of another account of the same past, where that is higher. */
-    public void raiseTo(DecayedUsage other, long now) {
-        for (String tenant : other.tenants()) {
-            Map<String, Double> average = average(tenant, now);
-            other.average(tenant, now).forEach((resource, amount) -> average.merge(resource, amount, Math::max));
-            setAverage(tenant, average, now);
-        }
+    private Sum plus(Sum one, Sum other) {
+        long step = Math.max(one.step(), other.step());
+        return new Sum(
+                one.held() + other.held(),
+                one.remainder() * kept(one.step(), step) + other.remainder() * kept(other.step(), step),
+                step);
     }
 
-    private void setAverage(String tenant, Map<String, Double> average, long now) {
-        Account before = accounts.get(tenant);
-        put(tenant, new Account(now, average, before == null ? Quantities.ZERO : before.current()));
+    /** Returns what is left of a share's usage of each resource, in a new map. */
+    public Map<String, Double> of(String share, long now) {
+        Map<String, Double> usage = new LinkedHashMap<>();
+        double window = window(now);
+        byShare.getOrDefault(share, Map.of())
+                .forEach((resource, sum) -> usage.put(
+                        resource, Math.max(0, sum.held() * window + sum.remainder() * kept(sum.step(), step(now)))));
+        return usage;
     }
 
-    private void put(String tenant, Account account) {
-        accounts.remove(tenant);
-        accounts.put(tenant, account);
-        if (accounts.size() > SchedulingLimits.RECENT_TENANTS_MAX) {
-            accounts.remove(accounts.keySet().iterator().next());
-        }
+    /** Returns the seconds for which cores were held in such usage. */
+    public static long cpuSeconds(Map<String, Double> usage) {
+        return Math.round(usage.getOrDefault(Quotas.CPU, 0.0) / 1e6);
     }
 
-    /** Returns the tenant's average of each resource, in a new map. */
-    public Map<String, Double> average(String tenant, long now) {
-        Map<String, Double> average = new LinkedHashMap<>();
-        Account account = accounts.get(tenant);
-        if (account != null) {
-            double kept = decay(now - account.time());
-            account.average().forEach((resource, amount) -> average.put(resource, amount * kept));
-            account.current()
-                    .amounts()
-                    .forEach((resource, amount) ->
-                            average.merge(resource, (1 - kept) * amount.doubleValue(), Double::sum));
-        }
-        return average;
+    /** Returns the usage of an amount of 1 that has always been held. */
+    public double window(long now) {
+        double kept = kept(0, 1);
+        return Math.floorMod(now, STEP_MILLIS) + STEP_MILLIS * kept / (1 - kept);
     }
 
-    /** Converts an average to decayed CPU seconds. A core that has always been held has the half-life over ln 2. */
-    public long cpuSeconds(Map<String, Double> average) {
-        return Math.round(average.getOrDefault(Quotas.CPU, 0.0) / 1e3 * (halfLife / 1e3) / StrictMath.log(2));
+    private static long step(long time) {
+        return Math.floorDiv(time, STEP_MILLIS);
     }
 
-    private double decay(long elapsed) {
-        return StrictMath.pow(0.5, (double) Math.max(0, elapsed) / halfLife);
+    private double kept(long fromStep, long toStep) {
+        return toStep <= fromStep ? 1 : StrictMath.pow(0.5, (double) (toStep - fromStep) * STEP_MILLIS / halfLife);
     }
 }

@@ -35,12 +35,13 @@ final class ImportedUsage {
         return byShare.keySet();
     }
 
-    /** Adds to an average by resource what is left of the share's usage now. */
-    void addTo(Map<String, Double> average, String share, long now, long halfLife) {
+    /** Adds what is left of the share's usage now to amounts times milliseconds. An average was held for the half-life over ln 2. */
+    void addTo(Map<String, Double> usage, String share, long now, long halfLife) {
         byShare.getOrDefault(share, Collections.emptyMap()).forEach((time, amounts) -> {
-            double kept = StrictMath.pow(0.5, (double) Math.max(0, now - time) / halfLife);
+            double millis =
+                    StrictMath.pow(0.5, (double) Math.max(0, now - time) / halfLife) * halfLife / StrictMath.log(2);
             amounts.amounts()
-                    .forEach((resource, amount) -> average.merge(resource, kept * amount.doubleValue(), Double::sum));
+                    .forEach((resource, amount) -> usage.merge(resource, millis * amount.doubleValue(), Double::sum));
         });
     }
 }

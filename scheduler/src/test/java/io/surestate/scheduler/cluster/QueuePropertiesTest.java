@@ -11,6 +11,7 @@ import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.ResourceUsage;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.cluster.usage.LedgerUsage;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -157,7 +158,7 @@ class QueuePropertiesTest {
         Quantities huge = Quantities.of(Map.of(Quotas.MEMORY, bytes));
         assertThat(usage.violation("large", huge)).isEmpty();
         assertThat(usage.guaranteeLevel("small", huge)).isOne();
-        FairShare shares = new FairShare(usage, new DecayedUsage(HOUR), huge.times(4), 0);
+        FairShare shares = new FairShare(usage, new LedgerUsage(new DecayedUsage(HOUR)), huge.times(4), 0);
         shares.charge(QuotaAccounts.of("large"), huge.times(3));
         shares.charge(QuotaAccounts.of("small"), huge);
 

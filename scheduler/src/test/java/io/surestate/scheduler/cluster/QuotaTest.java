@@ -47,7 +47,7 @@ class QuotaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 4, 6", "240, 7, 8"})
+    @CsvSource({"0, 0, 0", "120, 4, 6", "240, 7, 8"})
     void pastUsageCountsUntilItHasDecayed(long idleHours, long least, long most) {
         cluster.run(job("heavy", "before", 2, 8, 24 * HOUR));
         cluster.pass((24 + idleHours) * HOUR);
@@ -135,8 +135,8 @@ class QuotaTest {
     }
 
     @Test
-    void aNewLeaderLearnsUsageAndRunTimesFromFinishedJobs() {
-        PastJobs past = new PastJobs(cluster.state(), cluster.now());
+    void aNewLeaderLearnsRunTimesFromFinishedJobs() {
+        PastJobs past = new PastJobs();
         for (int i = 0; i < 3; i++) {
             Job.Builder finished = job("heavy", "old", 2, 8, 0);
             finished.getStatusBuilder()
@@ -147,10 +147,6 @@ class QuotaTest {
         }
         cluster.settle();
         cluster.queue.learn(past);
-        flood("heavy", 20);
-        flood("light", 20);
-        cluster.settle();
-        assertThat(cluster.gpus("heavy")).isEqualTo(4);
         assertThat(cluster.queue.predict(job("heavy", "new", 2, 8, 0).build())).hasValue(8 * HOUR);
     }
 }

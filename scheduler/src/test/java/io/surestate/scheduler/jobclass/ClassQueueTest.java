@@ -155,17 +155,18 @@ class ClassQueueTest {
         test.settle();
 
         assertThat(test.runningNames()).containsExactly("his");
+        // Half of her usage of the whole cluster is left, and his counts for one hour of about 35.
         assertThat(test.snapshot("hers").tenants().get(0).getUsersList())
                 .containsExactly(
                         UserShare.newBuilder()
                                 .setName("ann")
-                                .setSharePpm(250_000)
+                                .setSharePpm(489_391)
                                 .setFairSharePpm(500_000)
                                 .setPendingJobs(1)
                                 .build(),
                         UserShare.newBuilder()
                                 .setName("bob")
-                                .setSharePpm(500_000)
+                                .setSharePpm(28_268)
                                 .setFairSharePpm(500_000)
                                 .build());
     }

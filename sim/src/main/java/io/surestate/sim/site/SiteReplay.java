@@ -2,10 +2,12 @@ package io.surestate.sim.site;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.QueueSettings;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.PastJobs;
@@ -13,6 +15,8 @@ import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.Progress;
@@ -20,7 +24,9 @@ import io.surestate.sim.driver.ReplayDriver;
 import io.surestate.sim.driver.ReplayHooks;
 import io.surestate.sim.driver.SimulatedJob;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.value.Counts;
+import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,9 +135,9 @@ public final class SiteReplay implements ReplayHooks {
         driver.sync();
         List<String> waiting = live.stream().map(job -> job.uid).toList();
         waiting.forEach(queue::withdraw);
-        PastJobs past = new PastJobs(cluster.state(), fromMillis);
-        started.forEach(index -> past.add(submissions.until(fromMillis, jobs.get(index), index)));
-        queue.learn(past);
+        learn(started.stream()
+                .map(index -> submissions.until(fromMillis, jobs.get(index), index))
+                .toList());
         started.sort(Comparator.comparing(index -> jobs.get(index).request(), RecordedJob.Request.HARDEST_FIRST));
         site.withoutLimits(cluster, () -> started.forEach(index -> resume(jobs.get(index), index)));
         driver.sync();
@@ -140,6 +146,28 @@ public final class SiteReplay implements ReplayHooks {
         // A job may be withdrawn at this very time, so the first pass comes after the ends.
         driver.advanceTo(fromMillis);
         return next;
+    }
+
+    /** Gives the queue the run times and the usage of the jobs before the window. Each has held its minimum request. */
+    private void learn(List<Job> earlier) {
+        ClusterState state = cluster.state();
+        QueueSettings settings = JobFacts.settings(state.meta());
+        QuotaMeter meter = new QuotaMeter(state.meta().getAcceleratorsList());
+        PastJobs past = new PastJobs();
+        DecayedUsage usage = new DecayedUsage(settings.getHalfLifeMillis());
+        for (Job job : earlier) {
+            past.add(job);
+            Map<String, BigInteger> held =
+                    JobFacts.request(state, meter, job.getSpec()).amounts();
+            long from = job.getStatus().getAllocatedMillis();
+            long to = job.getStatus().getFinishedMillis();
+            usage.add(job.getTenant(), held, from, to);
+            if (settings.getUserFairShare()) {
+                usage.add(QuotaAccounts.share(job.getTenant(), JobClasses.user(job)), held, from, to);
+            }
+        }
+        queue.learn(past);
+        queue.setReleasedUsage(usage);
     }
 
     /** Returns whether anything other than changes of the site is scheduled. */

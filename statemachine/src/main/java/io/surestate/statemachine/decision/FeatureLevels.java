@@ -385,6 +385,9 @@ public final class FeatureLevels {
     /** A put can expect the values of objects that have no revision. */
     public static final int EXPECTED_VALUES = 14;
 
+    /** The sums of usage include memory. */
+    public static final int SUMMED_MEMORY = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

@@ -95,7 +95,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
     }
 
     private static List<PastUsage> pastUsage(List<PastUsage> given) {
-        require(Ranges.problem("pastUsage entries", given.size(), 0, SchedulingLimits.RECENT_TENANTS_MAX));
+        require(Ranges.problem("pastUsage entries", given.size(), 0, SchedulingLimits.PAST_USAGE_ENTRIES_MAX));
         return given.stream()
                 .map(one -> {
                     require(Ranges.problem(

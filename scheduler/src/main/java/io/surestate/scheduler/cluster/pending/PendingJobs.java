@@ -15,6 +15,7 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.job.NextElements;
 import io.surestate.statemachine.state.ClusterState;
@@ -293,6 +294,13 @@ public final class PendingJobs {
                 requeued
                         || JobFacts.requiresDomain(entry.job().getSpec())
                         || (entry.domainWait().isActive() && entry.gang(tracker).domainsMax() > 0));
+    }
+
+    /** Returns a new order of the tenants that have these jobs waiting, which takes charges without changing the tracker. */
+    public FairShare fairShare(long timestamp) {
+        FairShare shares = tracker.fairShare(timestamp);
+        classes().forEach(requests -> shares.addWaiting(requests.tenant(), requests.request(tracker)));
+        return shares;
     }
 
     /** Brings the queue to this state. A change of the job classes, of the settings or of the file systems puts jobs into other classes. */

@@ -81,7 +81,7 @@ final class PreemptionTurn implements QueueVisitor {
         this.deferred = deferred;
         this.planning = planning;
         this.blocked = blocked;
-        this.shares = tracker.fairShare(open.calendar().now());
+        this.shares = pending.fairShare(open.calendar().now());
         failed.beginTurn(open.kept());
         open.holders()
                 .flatMap(job -> pending.named(job.getUid()).stream())

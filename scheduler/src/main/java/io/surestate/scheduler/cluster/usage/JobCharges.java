@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Remembers the accounts of each job that holds resources, so that they are credited to the same ones when it has ended. Not thread-safe. */
 final class JobCharges {
@@ -29,11 +28,11 @@ final class JobCharges {
     }
 
     /**
-     * Adds an allocation to the usage, or with the sign -1 removes it, and returns its accounts.
+     * Adds an allocation to the usage, or with the sign -1 removes it.
      *
      * @param accounts gives those of a job that is live
      */
-    QuotaAccounts count(
+    void count(
             TenantUsage usage,
             Allocation allocation,
             Quantities amounts,
@@ -53,10 +52,5 @@ final class JobCharges {
         if (last) {
             byJob.remove(uid);
         }
-        return charged.accounts;
-    }
-
-    Stream<String> shares() {
-        return byJob.values().stream().map(charged -> charged.accounts.share());
     }
 }

@@ -13,7 +13,6 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
@@ -33,9 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +43,6 @@ import java.util.stream.Stream;
 public final class UsageTracker {
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
     private final TreeMap<String, Counted> counted = new TreeMap<>();
-    private final Set<String> changedTenants = new TreeSet<>();
     private final CompletingJobs completing = new CompletingJobs();
     private final FewestDomains fewestDomains = new FewestDomains();
     private final EligibleNodes eligibleNodes = new EligibleNodes();
@@ -60,7 +56,7 @@ public final class UsageTracker {
     /** Holds the state that is being followed, while {@link #state} is still the previous one. */
     private ClusterState following = ClusterState.empty();
 
-    private DecayedUsage past;
+    private final LedgerUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
     private Calendars calendars = new Calendars(ClusterState.empty(), 0);
 
@@ -75,8 +71,8 @@ public final class UsageTracker {
     /** An allocation that counts towards usage, as it was when it began to, with its amounts. */
     public record Counted(Allocation allocation, Quantities amounts) {}
 
-    public UsageTracker(DecayedUsage past) {
-        this.past = past;
+    public UsageTracker(DecayedUsage released) {
+        this.past = new LedgerUsage(released);
     }
 
     public ClusterState state() {
@@ -110,21 +106,14 @@ public final class UsageTracker {
         return usage;
     }
 
-    public DecayedUsage past() {
+    public LedgerUsage past() {
         return past;
-    }
-
-    /** Returns a copy of the past usage with a present usage of zero, for a new tracker. */
-    public DecayedUsage idlePast(long now) {
-        DecayedUsage idle = past.copy();
-        past.tenants().forEach(share -> idle.use(share, Quantities.ZERO, now));
-        return idle;
     }
 
     /** Replaces what it has concluded from the order of the states that it was shown, since it has missed some. */
     public void resume(DecayedUsage other) {
         completing.clear();
-        past = other;
+        past.setReleased(other);
     }
 
     public List<PreallocatedNodes> preallocated() {
@@ -223,10 +212,8 @@ public final class UsageTracker {
         following = next;
         calendars = new Calendars(next, now);
         if (recount) {
-            charges.shares().forEach(changedTenants::add);
             charges = new JobCharges();
             rules = rules.holdIn(next) ? rules : new ClassRules(next);
-            changedTenants.addAll(usage.tenants());
             meter = new QuotaMeter(meta.getAcceleratorsList());
             usage = new TenantUsage(new TenantTree(next.policy().tenants()));
             capacity = Quantities.ZERO;
@@ -251,9 +238,6 @@ public final class UsageTracker {
             followNodes(next, now);
         }
         state = next;
-        past.setHalfLife(JobFacts.settings(meta).getHalfLifeMillis());
-        changedTenants.forEach(tenant -> past.use(tenant, held(tenant), now));
-        changedTenants.clear();
     }
 
     private void followNodes(ClusterState next, long now) {
@@ -359,21 +343,14 @@ public final class UsageTracker {
             counted.put(allocation.getId(), new Counted(allocation, amounts));
         }
         if (rules.hasAccounts() && allocation.hasTask()) {
-            changedTenants.add(charges.count(usage, allocation, amounts, sign, this::accountsOf)
-                    .share());
+            charges.count(usage, allocation, amounts, sign, this::accountsOf);
         } else {
             usage.add(allocation.getTenant(), amounts.times(sign));
         }
-        changedTenants.add(allocation.getTenant());
     }
 
     private Optional<QuotaAccounts> accountsOf(String jobUid) {
         return following.job(jobUid).map(entry -> rules.accounts(entry.job()));
-    }
-
-    /** Returns what a tenant itself, or one of its users, holds. */
-    private Quantities held(String share) {
-        return QuotaAccounts.isOfUser(share) ? usage.account(share) : usage.own(share);
     }
 
     public static boolean counts(Allocation allocation) {
@@ -420,18 +397,5 @@ public final class UsageTracker {
     public NodeSpec spec(String node) {
         NodeEntry entry = nodes.get(node);
         return entry == null ? NodeSpec.getDefaultInstance() : entry.node().getSpec();
-    }
-
-    /** Replaces the past usage with that of finished jobs, and adds what live allocations have used. */
-    public void restore(DecayedUsage ofFinishedJobs, long now) {
-        past = ofFinishedJobs;
-        allocations()
-                .forEach(allocation -> Stream.concat(
-                                Stream.of(allocation.getTenant()),
-                                accountsOf(allocation.getTask().getJobUid()).map(QuotaAccounts::share).stream())
-                        .distinct()
-                        .forEach(share ->
-                                past.charge(share, measure(allocation), allocation.getCreatedMillis(), now, now)));
-        Stream.concat(usage.tenants().stream(), charges.shares()).forEach(share -> past.use(share, held(share), now));
     }
 }

@@ -30,6 +30,7 @@ final class QueueWorker {
     private final ControllerContext at;
     private final SchedulerCounters counters;
     private final GuardedQueue queue;
+    private final SummedPast sums;
     private volatile PublishedQueue published;
 
     /** The lock of this object guards these three, which are the news. */
@@ -53,12 +54,13 @@ final class QueueWorker {
         ClusterQueue empty = new ClusterQueue(new SplittableRandom(1), at.monotonicNanos()).emptied(setAside);
         this.published = empty.published();
         this.queue = new GuardedQueue(empty, onSetAside);
+        this.sums = new SummedPast(at);
         this.newest = at.views().newest().state();
     }
 
     /** Leaves a state and the jobs that have changed up to it. Any thread may call this. */
     synchronized void offer(ClusterState state, List<Job> changed) {
-        newest = state;
+        newest = state.revision() >= newest.revision() ? state : newest;
         changed.forEach(job -> changedJobs.put(job.getUid(), job));
     }
 
@@ -105,6 +107,11 @@ final class QueueWorker {
     }
 
     private ClusterState takeNews() {
+        sums.readIfDue().ifPresent(reading -> {
+            offer(reading.state(), List.of());
+            queue.follow(reading.state(), at.clock().millis(), List.of());
+            queue.run(present -> present.setReleasedUsage(reading.usage()));
+        });
         ClusterState state;
         List<Job> changed;
         List<Consumer<ClusterQueue>> taken;

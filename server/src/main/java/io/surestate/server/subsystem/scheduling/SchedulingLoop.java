@@ -321,11 +321,8 @@ public final class SchedulingLoop implements Controller {
 
     private void learn(QueueWorker present) {
         long term = at.proposals().term();
-        StateView view = at.views().newest();
         reader.execute(new HistoryScan(
-                at.views(),
-                view,
-                timestamp(view.state()),
+                at.views().newest(),
                 reader,
                 past -> at.proposals().onLoop(term, () -> offer(present, queue -> queue.learn(past)))));
     }

@@ -15,8 +15,10 @@ import io.surestate.api.v1.TaskUsage;
 import io.surestate.api.v1.UsageAmounts;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.log.v1.UsageAccount;
+import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -37,6 +39,7 @@ public final class AllocationUsages {
     static final long HELD_MILLIS_MAX = Duration.ofDays(3 * 366).toMillis();
 
     private static final double MILLI = 1_000;
+    private static final double GIB = 1 << 30;
     private static final int CHANGES_MAX = 100;
     private static final int KEYS_KEPT = 10_000;
 
@@ -162,6 +165,9 @@ public final class AllocationUsages {
                 .setCpuMillisHeld(Math.round(cores / MILLI * millis))
                 .setCpuMillisUsed(used.getCpuMillis())
                 .setCpuEnergyJoules(used.getCpuEnergyJoules());
+        if (view.state().meta().getFeatureLevel() >= FeatureLevels.SUMMED_MEMORY) {
+            amounts.setMemoryGibMillisHeld(Math.round(allocation.getClaim().getMemoryBytes() / GIB * millis));
+        }
 
         List<Contribution> parts = new ArrayList<>();
         models.forEach((model, milli) -> {
@@ -185,17 +191,12 @@ public final class AllocationUsages {
         for (DeviceShare share : allocation.getClaim().getDevicesList()) {
             String model = devices.stream()
                     .filter(device -> device.getOrdinal() == share.getOrdinal())
-                    .map(AllocationUsages::modelOf)
+                    .map(DecayedUsage::summedAs)
                     .findFirst()
                     .orElse("");
             byModel.merge(model, (long) share.getMilli(), Long::sum);
         }
         return byModel.isEmpty() ? Map.of("", 0L) : byModel;
-    }
-
-    /** Returns the model under which the sums count a device. */
-    public static String modelOf(Device device) {
-        return (device.getModel() + " " + device.getPartition()).strip();
     }
 
     /** Returns the thousandths of devices that an allocation has. */

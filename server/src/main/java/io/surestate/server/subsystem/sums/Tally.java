@@ -10,6 +10,7 @@ public final class Tally {
     private long deviceUsed;
     private long cpuHeld;
     private long cpuUsed;
+    private long memoryHeld;
     private long energy;
     private long cpuEnergy;
 
@@ -24,6 +25,7 @@ public final class Tally {
         deviceUsed += part.applyAsLong(more.getDeviceMillisUsed());
         cpuHeld += part.applyAsLong(more.getCpuMillisHeld());
         cpuUsed += part.applyAsLong(more.getCpuMillisUsed());
+        memoryHeld += part.applyAsLong(more.getMemoryGibMillisHeld());
         energy += part.applyAsLong(more.getEnergyJoules());
         cpuEnergy += part.applyAsLong(more.getCpuEnergyJoules());
         return this;
@@ -36,6 +38,7 @@ public final class Tally {
                 .setDeviceMillisUsed(deviceUsed)
                 .setCpuMillisHeld(cpuHeld)
                 .setCpuMillisUsed(cpuUsed)
+                .setMemoryGibMillisHeld(memoryHeld)
                 .setEnergyJoules(energy)
                 .setCpuEnergyJoules(cpuEnergy)
                 .build();

@@ -48,7 +48,7 @@ export function tenantsView({ signal }) {
   });
   return [
     toolbar('Tenants'), errors, table.element,
-    note('Share is the mean of present and recent use of the resource that a tenant uses most. ',
+    note('Share is the recent use of the resource that a tenant uses most. ',
       'Fair share is what its weight entitles it to among the tenants that have jobs.'),
   ];
 }

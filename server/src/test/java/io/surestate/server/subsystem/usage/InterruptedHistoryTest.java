@@ -8,6 +8,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.UsageDimension;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetHistoryLimits;
@@ -132,15 +133,48 @@ class InterruptedHistoryTest {
         runForAMinute();
         purge();
         restoreAfter(0);
-        cluster.advanceSeconds(10);
+
+        DecayedUsage past = snapshot().past();
+        Map<String, Double> usage = past.of("a", cluster.inSeconds(0));
+        assertThat(DecayedUsage.cpuSeconds(usage)).isBetween(235L, 240L);
+        assertThat(usage.get(DecayedUsage.model("H100")) / usage.get(Quotas.CPU))
+                .isBetween(1.99, 2.01);
+    }
+
+    @Test
+    void aNewLeaderHasTheSameSharesAtOnce() {
+        Envelope.Builder settings = Envelope.newBuilder();
+        settings.getSetQueueSettingsBuilder()
+                .getSettingsBuilder()
+                .setUserFairShare(true)
+                .setHalfLifeMillis(600_000);
+        cluster.run(settings);
+        leader.submit("b", "running", 1);
+        runForAMinute();
+        cluster.advanceSeconds(1_900);
+        leader.submit("a", "not-summed-yet", 2);
+        cluster.submit(
+                "c",
+                "of-memory",
+                spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setMemoryBytes(1L << 30));
+        cluster.advanceSeconds(30);
+        cluster.succeed("not-summed-yet");
+        cluster.succeed("of-memory");
+        List.of("a", "c").forEach(tenant -> leader.submit(tenant, "next", 1));
+        List<TenantStatus> before = snapshot().tenants();
+
+        cluster.newLeader();
+
+        assertThat(before).hasSize(3).allMatch(tenant -> tenant.getDecayedCpuSeconds() > 0);
+        assertThat(snapshot().tenants()).isEqualTo(before);
+    }
+
+    private QueueSnapshot snapshot() {
+        cluster.server.settle();
         CompletableFuture<QueueSnapshot> queue =
                 cluster.server.core().scheduling().snapshot(Autoscaler::snapshot);
         cluster.server.settle();
-
-        DecayedUsage past = queue.join().past();
-        Map<String, Double> average = past.average("a", cluster.inSeconds(0));
-        assertThat(past.cpuSeconds(average)).isBetween(235L, 240L);
-        assertThat(average.get("gpu") / average.get(Quotas.CPU)).isBetween(1.99, 2.01);
+        return queue.join();
     }
 
     @Test
