@@ -20,6 +20,7 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NamedChannels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,10 @@ final class ReplacementSearch {
     }
 
     private Optional<GangPlacement> replace() {
+        if (healthy.isEmpty() && NamedChannels.isMember(job)) {
+            // The ledger ties the channel to the domain of all that the gang does not give up.
+            return move(job, both(spares, suspect), List.of());
+        }
         ClusterState state = tracker.state();
         Optional<GangPlacement> placed =
                 placeIn(PlacementViews.of(state, signals, Reserved.NOTHING), job, suspect, List.of());

@@ -59,7 +59,9 @@ record Relaxation(
             changes.addAmounts();
             changes.addConstraints();
         }
-        if (!spec.getTopology().equals(Topology.getDefaultInstance())) {
+        // A named IMEX channel keeps a job in one domain whatever its topology says.
+        if (!spec.getTopology().equals(Topology.getDefaultInstance())
+                && spec.getImexChannel().isEmpty()) {
             all.add(single("topology", with(job, JobSpec.Builder::clearTopology), "drop the job's topology", DROPPED));
         }
         if (DomainWaits.millis(spec, JobClassLookup.all(state), state.meta().getQueueSettings()) > 0) {

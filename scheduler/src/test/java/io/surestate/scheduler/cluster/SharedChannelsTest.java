@@ -4,6 +4,7 @@ import static io.surestate.scheduler.cluster.TestCluster.HOUR;
 import static io.surestate.scheduler.cluster.TestCluster.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
@@ -14,6 +15,7 @@ import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.Placement;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RemoveNode;
+import io.surestate.log.v1.StallJob;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.summary.JobPlacements;
@@ -86,6 +88,45 @@ class SharedChannelsTest {
         cluster.pass(TestCluster.MINUTE);
 
         assertThat(cluster.nodesOf("elastic")).containsExactly("b1", "b2");
+    }
+
+    @Test
+    void theOnlyMemberTakesItsChannelAlongWhenItLeavesASuspectNode() {
+        nodes("a", 8, "a1");
+        Job.Builder member = member("t", "member", 1, 8, 0);
+        member.getSpecBuilder().getCheckpointBuilder().setIntervalMillis(HOUR);
+        member.getSpecBuilder().getStallBuilder().setTimeoutMillis(HOUR);
+        member.getSpecBuilder().getRetryBuilder().setMaxAttempts(3);
+        cluster.run(member);
+        cluster.cluster.start(cluster.live("member").getUid());
+        nodes("b", 8, "b1");
+
+        Job job = cluster.live("member");
+        StallJob.Builder stall = StallJob.newBuilder()
+                .setJobUid(job.getUid())
+                .setAttempt(job.getStatus().getAttempt());
+        stall.addSuspectsBuilder().setGroup("g");
+        cluster.cluster.apply(Envelope.newBuilder().setStallJob(stall));
+        cluster.cluster.stop(job.getUid());
+        cluster.settle();
+
+        assertThat(cluster.state().nominatedFor(job.getUid()))
+                .extracting(Allocation::getNode)
+                .containsExactly("b1");
+    }
+
+    @Test
+    void aMemberIsNotAdvisedToDropItsTopology() {
+        nodes("a", 8, "a1");
+        nodes("b", 8, "b1");
+        Job.Builder member = member("t", "member", 1, 8, 0);
+        member.getSpecBuilder()
+                .addGroups(member.getSpec().getGroups(0).toBuilder().setName("h"));
+        cluster.run(member);
+
+        assertThat(Explainer.explain(cluster.snapshot("member"), cluster.live("member"))
+                        .getSuggestion())
+                .doesNotContain("topology");
     }
 
     @Test
