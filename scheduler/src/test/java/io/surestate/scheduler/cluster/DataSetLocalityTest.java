@@ -103,6 +103,21 @@ class DataSetLocalityTest extends RackFixture {
     }
 
     @Test
+    void aCopyIsWorthAFurtherSmallVictim() {
+        racks("2");
+        guarantee("owner", 4);
+        guarantee("t", 24);
+        cluster.run(TestCluster.job("guest", "wide", 3, 2, 0));
+        cluster.run(TestCluster.job("guest", "small", 1, 1, 0));
+        String shared = cluster.nodesOf("small").getFirst();
+
+        cluster.run(held(TestCluster.job("owner", "claimant", 1, 4, 0), shared));
+        cluster.pass(TestCluster.MINUTE);
+
+        assertThat(cluster.nodesOf("claimant")).containsExactly(shared);
+    }
+
+    @Test
     void closenessCountsMoreThanCopies() {
         racks("488");
 

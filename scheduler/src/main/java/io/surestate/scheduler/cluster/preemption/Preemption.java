@@ -36,7 +36,10 @@ record Preemption(PreemptionRights rights, VictimSet victims, GangPlacement plac
 
     /** Returns whether it is like the other, takes no job in place of one with a lower priority, and does at most so much more harm. */
     boolean isNearlyAsGoodAs(Preemption other, double furtherHarm) {
-        return isLike(other) && !other.sparesPriority(this) && victims.harm() <= other.victims.harm() + furtherHarm;
+        boolean onlyAdds = victims.gangs().containsAll(other.victims.gangs());
+        return isLike(other)
+                && (onlyAdds || !other.sparesPriority(this))
+                && victims.harm() <= other.victims.harm() + furtherHarm;
     }
 
     /** Returns whether it spares one of the other's gangs, and takes in its place only jobs of that tenant with a lower priority. */
