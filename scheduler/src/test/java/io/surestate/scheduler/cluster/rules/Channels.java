@@ -5,7 +5,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.statemachine.state.ImexChannels;
-import io.surestate.statemachine.state.NodeEntry;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -56,14 +55,12 @@ record Channels(Model model, Taker taker) {
 
     private boolean hasChannel(Host host) {
         Set<String> owners = new HashSet<>();
-        for (NodeEntry node : model.state.nodes()) {
-            if (model.hosts.get(Host.number(node.node().getName())).rack() == host.rack()) {
-                node.allocations().stream()
-                        .filter(Allocation::hasImexChannel)
-                        .map(ImexChannels::ownerOf)
-                        .forEach(owners::add);
-            }
-        }
+        model.hosts.stream()
+                .filter(other -> other.rack() == host.rack())
+                .flatMap(model::allocations)
+                .filter(Allocation::hasImexChannel)
+                .map(ImexChannels::ownerOf)
+                .forEach(owners::add);
         model.gangs.stream().filter(gang -> hasGpus(gang.held(), host)).forEach(gang -> owners.add(owner(gang.job())));
         Job job = taker.gang().job();
         return owners.size() < host.equipment().channels() - 1

@@ -80,11 +80,13 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
                     .toList();
             if (!waiter.isOld()
                     && !waiter.holdsReservation()
+                    && !waiter.isPaused()
                     && !waiter.mayLackQuota(others)
                     && !waiter.needsExactCombination(ExhaustiveFit.ANY_RACKS)) {
                 report(
                         Check.GROWTH_YIELDS,
-                        (nodes() & waiter.usableNodes()) == 0,
+                        (nodes() & waiter.usableNodes() & new Channels(model, Taker.start(waiter.gang())).withChannel())
+                                == 0,
                         () -> "does not yield to " + waiter.gang().name());
             }
         }

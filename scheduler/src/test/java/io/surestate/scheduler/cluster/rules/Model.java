@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.NicShare;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster at one moment, in the checker's own terms. */
@@ -114,12 +116,18 @@ final class Model {
                 : 0;
     }
 
+    /** Returns what the jobs of earlier plans have requested of a node's bandwidth. */
     int claimedGigabits(Host host) {
-        return gangs.stream()
-                .flatMap(gang -> gang.held().stream())
-                .filter(held -> held.host().equals(host))
-                .mapToInt(held -> Host.gigabits(held.slot().group()))
-                .sum();
+        return (int) (allocations(host)
+                        .flatMap(one -> one.getClaim().getNicsList().stream())
+                        .mapToLong(NicShare::getBitsPerSecond)
+                        .sum()
+                / Host.GIGABIT);
+    }
+
+    /** Returns the allocations that the state has on a node, also those that are stopping. */
+    Stream<Allocation> allocations(Host host) {
+        return state.node(host.name()).orElseThrow().allocations().stream();
     }
 
     List<Gang> waiting() {

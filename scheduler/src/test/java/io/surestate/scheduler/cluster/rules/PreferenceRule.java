@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.JobType;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,8 @@ record PreferenceRule(Findings findings, Model model, Step step) {
                 && gang.isRigid()
                 && taker.amounts().gpus() > 0) {
             int own = rank(gang, step.placed().getFirst().host());
-            if (model.nodes(host -> rank(gang, host) != own) != 0) {
+            int gigabits = step.placed().getFirst().host().equipment().gigabits();
+            if ((model.inService & model.nodes(host -> host.equipment().gigabits() != gigabits)) != 0) {
                 check(Check.STARTS_PREFER_THEIR_BANDWIDTH, taker, model.nodes(host -> rank(gang, host) < own));
             }
         }
@@ -37,11 +39,16 @@ record PreferenceRule(Findings findings, Model model, Step step) {
         return gang.spec().getType() == JobType.JOB_TYPE_AI_TRAINING ? model.claimedGigabits(host) - total : total;
     }
 
+    /** A job does not wait for the nodes that it prefers. */
+    private boolean hasStoppingTasks(Host host) {
+        return model.allocations(host).anyMatch(one -> one.getState() == AllocationState.ALLOCATION_STATE_RELEASING);
+    }
+
     private void check(Check check, Taker taker, int preferred) {
         Optional<List<Host>> better = (Held.nodes(step.placed()) & ~preferred) == 0
                 ? Optional.empty()
                 : Trial.entitled(model, taker)
-                        .onlyOn(preferred)
+                        .onlyOn(preferred & ~model.nodes(this::hasStoppingTasks))
                         .onRacks(step.racks())
                         .find(List.of(), 0);
         findings.check(

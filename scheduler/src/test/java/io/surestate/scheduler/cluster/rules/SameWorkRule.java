@@ -124,7 +124,7 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
         Model model = Model.of(base);
         List<Host> hosts = base.hosts.stream()
                 .filter(host -> (model.inService & host.bit()) != 0)
-                .filter(host -> keepsItsGangs(host, model))
+                .filter(host -> keepsItsGangs(host, model) && !bindsChannels(host, model))
                 .toList();
         Job.Builder claimant = jobs.plain().toBuilder();
         claimant.getSpecBuilder().setPriority(20);
@@ -159,6 +159,15 @@ record SameWorkRule(Findings findings, Driver base, JobGenerator jobs, Dice dice
                 .toList();
         return gangs.stream().anyMatch(gang -> Held.nodes(gang.held()) != host.bit())
                 && gangs.stream().allMatch(gang -> gang.running() && !gang.job().hasReplicaOf());
+    }
+
+    /** A cancelled element keeps its IMEX channel on a lost node, and a member there no longer ties its named channel to the rack. */
+    private static boolean bindsChannels(Host host, Model model) {
+        return host.equipment().channels() > 0
+                && model.gangs.stream()
+                        .filter(gang -> (Held.nodes(gang.held()) & host.bit()) != 0)
+                        .anyMatch(gang -> gang.job().hasElement()
+                                || !gang.spec().getImexChannel().isEmpty());
     }
 
     private void compareStart(Check check, VirtualCluster one, Job ofOne, VirtualCluster other, Job ofOther) {

@@ -65,6 +65,11 @@ record Waiter(Model model, Gang gang) {
                 .allows(Taker.start(gang).amounts().atMost());
     }
 
+    /** Returns whether its scheduler has let a turn pass within the last second, in which others go first. */
+    boolean isPaused() {
+        return model.history.missedMillis(gang) + 1_000 > model.now;
+    }
+
     boolean holdsReservation() {
         return model.reservations.stream().anyMatch(one -> one.job().getUid().equals(gang.uid()));
     }
