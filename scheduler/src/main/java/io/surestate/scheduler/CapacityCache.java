@@ -246,8 +246,8 @@ final class CapacityCache {
         return searches;
     }
 
-    void repeatFailedSearches() {
-        sleeps = false;
+    void setSleeps(boolean value) {
+        sleeps = value;
     }
 
     /** Explains why the gang does not fit, if the cause is not a {@link #shortage}. */

@@ -77,12 +77,13 @@ public final class DefaultScheduler implements Scheduler {
     }
 
     /** Begins a plan that is built gang by gang, and discards the one before. */
-    public void show(PlacementView view) {
+    public DefaultScheduler show(PlacementView view) {
         rows.keepLast();
         rows.show(view);
         recent.follow(view, rows.rules());
         lastTasks = List.of();
         consumablesBeforeLast = rows.consumables();
+        return this;
     }
 
     /** Places or grows a gang with the first alternative that fits. Later gangs of the plan cannot have its resources. */
@@ -137,9 +138,10 @@ public final class DefaultScheduler implements Scheduler {
         return rows.searches();
     }
 
-    /** Runs each search although it is known to fail, for tests to compare with. */
-    public void repeatFailedSearches() {
-        rows.repeatFailedSearches();
+    /** Says whether a search that has failed sleeps, which it does unless this is called. The plans are the same. */
+    public DefaultScheduler sleeping(boolean sleeps) {
+        rows.setSleeps(sleeps);
+        return this;
     }
 
     /** Undoes the last {@link #take}. */

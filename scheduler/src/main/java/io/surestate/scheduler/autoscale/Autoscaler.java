@@ -86,7 +86,7 @@ public final class Autoscaler {
         ExpectedNodes expected = new ExpectedNodes(state);
         PoolPower power = new PoolPower(state, pools, expected);
         GrowthPass pass = new GrowthPass(queue, pools, scheduler, expected, power);
-        pass.unplaced().forEach(job -> wakeAt(pass.domainWait(job).endMillis()));
+        pass.unplaced().forEach(job -> wakeAt(pass.domainWait(job).end().millis()));
         wakeAt(pass.nextChangeMillis());
         Set<String> needed = needed(queue, pass, results, power);
         Map<String, Integer> ahead = ForecastSizes.of(state, pools, forecast);

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.autoscale;
 
+import com.google.common.base.Suppliers;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobClasses;
 import io.surestate.api.NodePools;
@@ -25,6 +26,7 @@ import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.usage.Calendars;
@@ -54,6 +56,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Places the queue, in its order and gang by gang, on what is free, then on what comes free or has started within one boot,
@@ -85,7 +88,7 @@ final class GrowthPass {
     private final long bootMillis;
     private final ImminentEnds ends;
     private final NextReservation nextReservation;
-    private final FewestDomains fewestDomains = new FewestDomains();
+    private final Supplier<FewestDomains> fewestDomains;
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<Request, Optional<DomainAccount.Shortage>> failed = new LinkedHashMap<>();
 
@@ -127,6 +130,7 @@ final class GrowthPass {
         this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
         this.reservations = queue.reservations();
         this.ends = new ImminentEnds(queue, pools);
+        this.fewestDomains = Suppliers.memoize(() -> new FewestDomains().show(state));
         this.nextReservation = new NextReservation(state);
         if (queue.selected().isEmpty()) {
             power.placed(power.domains()::available);
@@ -326,7 +330,7 @@ final class GrowthPass {
     }
 
     DomainWait domainWait(Job job) {
-        return DomainWait.of(state, job, queue.clusterMillis());
+        return DomainWait.of(state, job, new ClusterTime(queue.clusterMillis()));
     }
 
     private PendingGang gang(Job job) {
@@ -342,7 +346,7 @@ final class GrowthPass {
                         .withFiles(fileSystems.filterFor(job))
                         .withChannel(ChannelFilters.forStart(state, job)));
         DomainWait wait = domainWait(job);
-        return wait.isActive() ? fewestDomains.in(state, state.revision()).limit(gang, wait.domains()) : gang;
+        return wait.isActive() ? fewestDomains.get().limit(gang, wait.domains()) : gang;
     }
 
     private Optional<GangPlacement> search(Job job, Restrictions restrictions) {

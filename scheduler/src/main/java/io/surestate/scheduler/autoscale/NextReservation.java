@@ -3,7 +3,6 @@ package io.surestate.scheduler.autoscale;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Set;
@@ -29,11 +28,9 @@ final class NextReservation {
     Set<String> poolsOf(Supplier<PendingGang> gang, NodeScope scope) {
         Set<String> pools = new TreeSet<>();
         if (probes++ < PROBES_MAX) {
-            BackfillPlanner.nodes(
-                            scheduler,
-                            PlacementViews.emptied(state, state.consumables().free()),
-                            gang.get().smallest(),
-                            scope)
+            scheduler
+                    .show(PlacementViews.emptied(state, state.consumables().free()))
+                    .probe(gang.get().smallest(), scope)
                     .forEach(node -> pools.add(
                             state.node(node).orElseThrow().node().getSpec().getPool()));
             probes = pools.isEmpty() ? probes : PROBES_MAX;

@@ -12,6 +12,7 @@ import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.statemachine.pool.BootHistory;
 import io.surestate.statemachine.pool.NodeSize;
@@ -174,7 +175,7 @@ final class NodeWaits {
     }
 
     private long timestamp(long clusterMillis) {
-        return clusterMillis + queue.state().meta().getWallOffsetMillis();
+        return new ClusterTime(clusterMillis).timestamp(queue.state());
     }
 
     private Instant instant(long clusterMillis) {

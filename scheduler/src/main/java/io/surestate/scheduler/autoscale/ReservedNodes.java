@@ -2,6 +2,7 @@ package io.surestate.scheduler.autoscale;
 
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +21,7 @@ record ReservedNodes(QueueSnapshot queue, BackfillReservation head, long bootMil
 
     /** Returns the cluster time at which nodes must boot to be ready at the start. */
     long dueMillis() {
-        return start() - queue.state().meta().getWallOffsetMillis() - bootMillis;
+        return ClusterTime.at(start(), queue.state()).millis() - bootMillis;
     }
 
     /** Nodes boot only for a start that is certain. Those that are on also stay on for one that is near. */
@@ -42,12 +43,12 @@ record ReservedNodes(QueueSnapshot queue, BackfillReservation head, long bootMil
 
     /** Returns whether the start needs a job to end before its time limit. */
     private boolean reliesOnPrediction() {
-        long offset = queue.state().meta().getWallOffsetMillis();
+
         return head.tentative()
                 && nodes().flatMap(node -> node.allocations().stream())
                         .flatMap(held -> queue.state().job(held.getTask().getJobUid()).stream())
                         .map(entry -> entry.job().getStatus())
-                        .filter(status -> status.getExpiresMillis() + offset > start())
+                        .filter(status -> new ClusterTime(status.getExpiresMillis()).timestamp(queue.state()) > start())
                         .mapToLong(status -> status.getAllocatedMillis() + status.getPredictedRunMillis())
                         .anyMatch(predicted -> predicted <= start() && predicted >= Math.min(start(), queue.now()));
     }

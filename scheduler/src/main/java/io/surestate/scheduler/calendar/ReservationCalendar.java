@@ -1,7 +1,6 @@
 package io.surestate.scheduler.calendar;
 
 import io.surestate.api.v1.AdvanceReservation;
-import io.surestate.api.v1.JobSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -52,19 +51,6 @@ public record ReservationCalendar(List<Window> windows, long now) {
                 ? windows
                 : windows.stream()
                         .filter(window -> window.start() < now + duration && !window.admits(path))
-                        .toList();
-    }
-
-    /**
-     * Returns the windows that are closed to a queued job with these needs, without the pre-allocations that yield to
-     * it.
-     */
-    public List<Window> closedTo(List<String> path, long duration, JobSpec needs) {
-        List<Window> closed = closedTo(path, duration);
-        return closed.isEmpty()
-                ? closed
-                : closed.stream()
-                        .filter(window -> !window.yieldsTo().contains(needs))
                         .toList();
     }
 

@@ -103,4 +103,10 @@ public record Window(
                 + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000)
                 + (reservation.getRepeat() == Recurrence.RECURRENCE_UNSPECIFIED ? "" : ", recurring") + ")";
     }
+
+    public static List<String> names(List<Window> windows) {
+        return windows.isEmpty()
+                ? List.of()
+                : windows.stream().map(Window::name).toList();
+    }
 }

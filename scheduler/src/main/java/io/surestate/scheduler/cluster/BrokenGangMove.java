@@ -9,6 +9,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.QuotaAccounts;
@@ -30,12 +31,12 @@ import java.util.stream.Stream;
  */
 record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
 
-    static boolean isDue(ClusterState state, JobEntry entry, long clusterMillis) {
+    static boolean isDue(ClusterState state, JobEntry entry, ClusterTime now) {
         Job job = entry.job();
         return InPlaceRestart.isEnabled(job.getSpec())
                 && !job.getSpec().getNoRequeue()
                 && !job.hasReplicaOf()
-                && BrokenSlices.overdue(state, entry, clusterMillis).stream().anyMatch(slice -> !slice.canLeave());
+                && BrokenSlices.overdue(state, entry, now.millis()).stream().anyMatch(slice -> !slice.canLeave());
     }
 
     Optional<GangPlacement> place(JobEntry entry, OpenNodes open, NodeSignals signals) {

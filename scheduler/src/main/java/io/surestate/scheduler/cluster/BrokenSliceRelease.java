@@ -9,11 +9,13 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -40,7 +42,7 @@ final class BrokenSliceRelease {
 
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final DefaultScheduler scheduler;
 
     /** Holds what is left of a slice. */
     private record Rest(JobEntry gang, BrokenSlices.Slice slice, List<Allocation> allocations) {}
@@ -48,6 +50,7 @@ final class BrokenSliceRelease {
     BrokenSliceRelease(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
+        this.scheduler = tracker.probing();
     }
 
     /** Releases a slice of this gang that could then join again whole. */
@@ -57,7 +60,7 @@ final class BrokenSliceRelease {
             // A slice that is leaving has the first claim on what is free.
             return List.of();
         }
-        for (Rest rest : rests(gang, timestamp)) {
+        for (Rest rest : rests(gang, open.now())) {
             Claimant all = Claimant.growing(tracker, gang, timestamp);
             Claimant without = all.asking(
                     all.gang()
@@ -74,9 +77,7 @@ final class BrokenSliceRelease {
                     .perTask(group.getResources())
                     .times(group.getTopology().getSliceTasks());
             // Within its guarantee, the slice joins again whatever is reserved for other tenants.
-            int level = tracker.rules().isPreemptible(gang.job())
-                    ? 0
-                    : others.guaranteeLevel(gang.job().getTenant(), slice);
+            int level = new GuaranteedQuota(tracker, others).level(gang.job(), slice);
             long placed = place(
                             views(), List.of(rest), without, level > 0 ? open.forPreemptionBy(gang.job(), level) : open)
                     .filter(task ->
@@ -90,24 +91,23 @@ final class BrokenSliceRelease {
     }
 
     /** Releases a slice whose nodes a queued job needs to start. */
-    List<GangPlacement> forQueuedJob(Phase.Input input) {
-        ReservationCalendar calendar = input.calendar();
+    List<GangPlacement> forQueuedJob(OpenNodes open) {
         ClusterState state = tracker.state();
         List<Rest> rests = pending.size() == 0
                 ? List.of()
                 : state.growing().stream()
                         .flatMap(growing -> state.job(growing.uid()).stream())
                         .filter(gang -> JobFacts.isOwn(gang.job()))
-                        .flatMap(gang -> rests(gang, calendar.now()).stream())
+                        .flatMap(gang -> rests(gang, open.now()).stream())
                         .toList();
         if (rests.isEmpty()) {
             return List.of();
         }
         FutureViews views = views();
-        for (PendingJobs.Entry job : candidates(calendar.now())) {
+        for (PendingJobs.Entry job : candidates(open.calendar().now())) {
             Claimant whole = Claimant.starting(tracker, job);
             Claimant request = whole.asking(whole.gang().smallest(), 0);
-            Set<String> nodes = JobFailure.attribute(job.job(), () -> place(views, rests, request, input.open()))
+            Set<String> nodes = JobFailure.attribute(job.job(), () -> place(views, rests, request, open))
                     .map(Placement::getNode)
                     .collect(Collectors.toCollection(TreeSet::new));
             List<Rest> wanted = rests.stream()
@@ -115,7 +115,7 @@ final class BrokenSliceRelease {
                     .toList();
             // A job that fits once other tasks have stopped needs no further nodes.
             if (!wanted.isEmpty()
-                    && place(views, List.of(), request, input.open()).findAny().isEmpty()) {
+                    && place(views, List.of(), request, open).findAny().isEmpty()) {
                 return release(wanted.get(0));
             }
         }
@@ -123,16 +123,16 @@ final class BrokenSliceRelease {
     }
 
     private List<PendingJobs.Entry> candidates(long timestamp) {
-        Map<Object, PendingJobs.Entry> firstOfClass = new LinkedHashMap<>();
+        Map<LimitedRequest, PendingJobs.Entry> firstOfClass = new LinkedHashMap<>();
         pending.queue().firstOf(tenant -> true, CANDIDATES_MAX, timestamp).stream()
                 .map(pending::of)
                 .forEach(job -> firstOfClass.putIfAbsent(job.limited(), job));
         return firstOfClass.values().stream().limit(CANDIDATES_MAX).toList();
     }
 
-    private List<Rest> rests(JobEntry gang, long timestamp) {
+    private List<Rest> rests(JobEntry gang, ClusterTime now) {
         ClusterState state = tracker.state();
-        return BrokenSlices.overdue(state, gang, timestamp - state.meta().getWallOffsetMillis()).stream()
+        return BrokenSlices.overdue(state, gang, now.millis()).stream()
                 .filter(BrokenSlices.Slice::canLeave)
                 .map(slice -> new Rest(
                         gang,

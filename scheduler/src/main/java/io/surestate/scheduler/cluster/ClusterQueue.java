@@ -7,17 +7,19 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Plan;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.backfill.RunningEnds;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.job.PastJobs;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
+import io.surestate.scheduler.cluster.memory.Change;
+import io.surestate.scheduler.cluster.memory.ChangeDetector;
+import io.surestate.scheduler.cluster.memory.Memory;
+import io.surestate.scheduler.cluster.pending.Feasibility;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -34,12 +36,14 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PresentViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -54,14 +58,15 @@ import java.util.random.RandomGenerator;
  *   <li>Nothing in it is replicated. A new leader builds a new queue from the state and the history, and a change of
  *       policy needs no feature level.
  * <li>It has no thread. The same calls and the same random numbers give the same plans, unless a pass reaches its deadline.
+ *   <li>What it reuses from earlier passes lies in its {@link Memory}.
  *   <li>At most one plan is under way: its result reaches {@link #planned} before the next one is made.
  * </ul>
  *
  * <p>The caller shows it each new state with {@link #follow}, and each changed job with {@link #update}, which queues a
- * job that may start. {@link #plan} asks the {@link #phases} in order, and the caller commits the plan. A job that the
+ * job that may start. {@link #plan} asks the {@link Phases} in order, and the caller commits the plan. A job that the
  * ledger refused backs off and is queued again. {@link #nextPlanMillis} says when there is work although nothing has changed.
  *
- * <p>Times are cluster time. This class is not thread-safe, except where a method says so. Other threads read what it has {@link
+ * <p>Callers give and get cluster time in milliseconds. This class is not thread-safe, except where a method says so. Other threads read what it has {@link
  * #published}.
  */
 public final class ClusterQueue {
@@ -71,19 +76,19 @@ public final class ClusterQueue {
     private final PendingJobs pending;
     private final RunningEnds ends = new RunningEnds();
     private final Timers delayed = new Timers();
-    private final ReasonCache reasons = new ReasonCache();
+    private final ReasonCache reasons;
+    private final Memory memory;
     private final PlanBackoff backoff;
     private final PassParts parts;
     private final Preallocator preallocator;
 
-    private final Replacements replacements;
+    private final Phases phases;
     private final Starts starts;
-    private final Preemptions preemptions;
-    private final Growth growth;
-    private final PhaseSequence phases;
 
-    private long now;
-    private long calendarChangeAt = Long.MAX_VALUE;
+    /** Holds the last version of each running job. */
+    private final Map<String, Job> running = new LinkedHashMap<>();
+
+    private ClusterTime now = ClusterTime.ZERO;
 
     /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
@@ -95,12 +100,9 @@ public final class ClusterQueue {
         this(QueueOptions.learning(random, QueueOrder.AREA_LEARNED, Backfill.EASY, monotonicNanos));
     }
 
-    /** Returns a queue that makes the same plans without skipping jobs or searches, for tests to compare with. */
-    static ClusterQueue offeringEveryJob(RandomGenerator random) {
-        ClusterQueue queue = new ClusterQueue(random);
-        queue.pending.stopGrouping();
-        queue.parts.scheduler().repeatFailedSearches();
-        return queue;
+    /** Returns a new queue like this one with another kind of memory, such as {@link Memory#off}. */
+    public ClusterQueue withMemory(Supplier<Memory> kind) {
+        return new ClusterQueue(options.withMemory(kind));
     }
 
     /** Ends each plan after one of these jobs, for tests that compare single jobs with the elements of an array. */
@@ -130,50 +132,23 @@ public final class ClusterQueue {
             SetAsideJobs setAside) {
         this.options = options;
         this.history = history;
-        this.tracker = new UsageTracker(past);
+        this.memory = options.memory().get();
+        this.reasons = new ReasonCache(options.memory());
+        this.tracker = new UsageTracker(past, memory);
         this.pending = new PendingJobs(new JobQueue(options.order(), options.backfill(), history), tracker);
         this.backoff = new PlanBackoff(setAside);
         this.preallocator = new Preallocator(tracker, pending, recurring);
-        DefaultScheduler scheduler = options.scheduler().get();
-        BackfillPlanner planner = new BackfillPlanner(tracker);
+        Feasibility feasibility = new Feasibility(tracker);
         this.parts = new PassParts(
                 tracker,
                 pending,
-                scheduler,
+                options.scheduler().get().sleeping(memory.isOn()),
                 new PresentViews(),
-                planner,
-                new HeadReservations(tracker, planner, ends),
-                new SearchBudget(options.monotonicNanos()),
-                new MissedTurns());
-        BrokenSliceRelease brokenSlices = new BrokenSliceRelease(tracker, pending);
-        this.replacements = new Replacements(tracker, scheduler, backoff);
-        this.starts = new Starts(parts, options.learns());
-        this.growth = new Growth(parts, backoff, brokenSlices);
-        this.preemptions = new Preemptions(parts, growth, backoff);
-        this.phases = new PhaseSequence(parts, phases(new Successors(tracker, pending), brokenSlices));
-    }
-
-    /** Lists the phases in their order. Some of them also come before the starts, which could otherwise keep them waiting for ever. */
-    private List<Phase> phases(Successors successors, BrokenSliceRelease brokenSlices) {
-        return List.of(
-                Phase.starting("replacement", replacements::place),
-                Phase.starting("successor", successors::nominate).onlyIf(Phase.Input::followsStart),
-                Phase.starting("preemption", preemptions::preemptEarly).onlyIf(preemptions::isOverdue),
-                Phase.starting("start", starts::startUntilProtectedBorrower),
-                Phase.starting(
-                        "preemption",
-                        input -> starts.waitingBorrower()
-                                .map(borrower -> preemptions.reclaimBefore(borrower, input))
-                                .orElse(List.of())),
-                Phase.starting("start", starts::start)
-                        .onlyIf(any -> starts.waitingBorrower().isPresent()),
-                Phase.atRest("replacement", replacements::place).onlyIf(replacements::hasOtherReservations),
-                Phase.atRest("successor", successors::nominate),
-                Phase.atRest("start", new NominatedJobs(parts, backoff)::start),
-                Phase.atRest("broken slice", brokenSlices::forQueuedJob),
-                Phase.atRest("preemption", preemptions::preempt).onlyIf(preemptions::isDue),
-                Phase.atRest("growth", growth::grow),
-                Phase.atRest("preemption", preemptions::reclaimForGrowth).onlyIf(any -> preemptions.isGrowthNext()));
+                feasibility,
+                new HeadReservations(tracker, feasibility, ends),
+                new SearchBudget(options.monotonicNanos()), backoff, new MissedTurns());
+        this.phases = new Phases(parts, options.learns());
+        this.starts = phases.starts;
     }
 
     /**
@@ -203,7 +178,7 @@ public final class ClusterQueue {
         tracker.resume(snapshot.past().copy());
         tracker.setPreallocated(snapshot.preallocated());
         starts.adopt(snapshot.reservations());
-        starts.recheckAll();
+        memory.changed(Change.PLAN_UNDONE);
     }
 
     /** Returns a queue without state or jobs that knows what this one has learned, and leaves these jobs alone. */
@@ -217,25 +192,18 @@ public final class ClusterQueue {
 
     /** Advances the queue to this state and time. */
     public void follow(ClusterState state, long clusterMillis) {
-        now = clusterMillis;
+        now = new ClusterTime(clusterMillis);
         if (!state.equals(tracker.state())) {
-            noteChange(!state.growing().isEmpty());
-            pending.follow(state, now);
+ pending.follow(state, now);
             tracker.past().follow(state, tracker.nodes(), timestamp());
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (options.learns()) {
                 preallocator.followTenants();
             }
         }
-        noteChange(parts.missedTurns().follow(state, now));
+        if (parts.missedTurns().follow(state, now)) { memory.changed(Change.QUEUED_JOB); }
         delayed.takeDue(now).forEach(this::reload);
-        noteChange(pending.endDomainWaits(now, reservations()::has));
-    }
-
-    private void noteChange(boolean changed) {
-        if (changed) {
-            starts.queueChanged();
-        }
+        pending.endDomainWaits(now);
     }
 
     /** Takes the latest version of a job that is new, changed or finished. */
@@ -243,13 +211,16 @@ public final class ClusterQueue {
         JobFailure.run(job, () -> {
             if (backoff.isSetAside(job, now)) {
                 withdraw(job.getUid());
-                delayed.set(job.getUid(), backoff.untilMillis(job.getUid()));
+                delayed.set(job.getUid(), backoff.until(job.getUid()));
             } else {
                 take(job);
             }
-            if (ends.follow(job, tracker.state().meta().getWallOffsetMillis())) {
-                // Reservations, and what did not fit behind them, were computed from the old end.
-                tracker.released();
+            ends.follow(job, tracker.state());
+            if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING) {
+                ChangeDetector.ofRunningJob(Optional.ofNullable(running.put(job.getUid(), job)), job)
+                        .forEach(memory::changed);
+            } else {
+                running.remove(job.getUid());
             }
         });
     }
@@ -257,15 +228,15 @@ public final class ClusterQueue {
     private void take(Job job) {
         String uid = job.getUid();
         JobStatus status = job.getStatus();
-        long notBefore = Math.max(
-                Math.max(status.getNotBeforeMillis(), status.getTurn().getNotBeforeMillis()), backoff.untilMillis(uid));
+        ClusterTime notBefore = new ClusterTime(
+                        Math.max(status.getNotBeforeMillis(), status.getTurn().getNotBeforeMillis()))
+                .max(backoff.until(uid));
         boolean waits = JobFacts.isQueued(job) && JobGates.isSchedulable(job);
         delayed.clear(uid);
-        if (waits && notBefore <= now) {
+        if (waits && !notBefore.isAfter(now)) {
             pending.put(JobFacts.asQueued(job), now);
-            starts.queueChanged();
-            if (SuspectNodes.untilMillis(job) > now) {
-                delayed.set(uid, SuspectNodes.untilMillis(job));
+            if (SuspectNodes.until(job).isAfter(now)) {
+                delayed.set(uid, SuspectNodes.until(job));
             }
         } else {
             withdraw(uid);
@@ -275,7 +246,7 @@ public final class ClusterQueue {
         }
         parts.missedTurns().update(job);
         preallocator.update(job);
-        preemptions.follow(job);
+
         if (status.getFinishedMillis() != 0) {
             finished(job);
         }
@@ -283,14 +254,14 @@ public final class ClusterQueue {
 
     /** Takes a job out of the queue until its next update. */
     public void withdraw(String uid) {
-        noteChange(pending.remove(uid));
-        preemptions.forget(uid);
+        pending.remove(uid);
+        phases.preemptor.forget(uid);
     }
 
     private void finished(Job job) {
         pending.finished(job.getUid());
         backoff.forget(job.getUid());
-        growth.delays().forget(job.getUid());
+        phases.growth.delays().forget(job.getUid());
         if (options.learns()) {
             JobFacts.runTime(job)
                     .ifPresent(ran -> pending.queue().ended(JobFacts.queued(0, job, Quantities.ZERO), ran));
@@ -305,13 +276,13 @@ public final class ClusterQueue {
     public void learn(PastJobs past) {
         history.replaceWith(past.runTimes());
         pending.queue().historyChanged();
-        starts.queueChanged();
+        memory.changed(Change.QUEUED_JOB);
     }
 
     /** Takes the usage of the allocations that were released up to the state that it has followed last. */
     public void setReleasedUsage(DecayedUsage released) {
         tracker.past().setReleased(released);
-        starts.queueChanged();
+        memory.changed(Change.QUEUED_JOB);
     }
 
     /** Returns the detector of recurring jobs, to which the caller may add past runs. Any thread may call this. */
@@ -336,33 +307,32 @@ public final class ClusterQueue {
 
     /** Returns when {@link #plan} next has work if nothing changes, or {@link Long#MAX_VALUE} if it never has. */
     public long nextPlanMillis() {
-        if (starts.hasNews()) {
-            return now;
-        }
-        long timed = Math.min(
-                Math.min(preallocator.dueAt(), calendarChangeAt),
-                Math.min(replacements.wakeAt(), Math.min(starts.wakeAt(), growth.wakeAt())));
-        long offset = tracker.state().meta().getWallOffsetMillis();
-        return Math.min(
-                Math.min(
-                        timed == Long.MAX_VALUE ? timed : timed - offset,
-                        Math.min(delayed.earliest(), parts.missedTurns().nextMillis())),
-                Math.min(nextPreemptionMillis(), nextDomainWaitEndMillis()));
+        return phases.dueAt(now)
+                .min(ClusterTime.at(preallocator.dueAt(), tracker.state()))
+                .min(expected(Change.WINDOW))
+                .min(expected(Change.PROTECTION))
+                .min(delayed.earliest()).min(parts.missedTurns().nextEnd())
+                .min(pending.nextDomainWaitEnd())
+                .millis();
+    }
+
+    private ClusterTime expected(Change change) {
+        return ClusterTime.at(memory.expectedAt(change), tracker.state());
     }
 
     /** Returns when the next job stops waiting for few domains, or {@link Long#MAX_VALUE}. */
     public long nextDomainWaitEndMillis() {
-        return pending.nextDomainWaitEndMillis();
+        return pending.nextDomainWaitEnd().millis();
     }
 
     /** Returns when a preemption that had to wait for its turn is tried, or {@link Long#MAX_VALUE}. */
     public long nextPreemptionMillis() {
-        return preemptions.dueMillis();
+        return phases.preemptor.dueAt().min(expected(Change.PROTECTION)).millis();
     }
 
     /** Returns the timestamp at which an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */
     public long nextCalendarChangeMillis() {
-        return calendarChangeAt;
+        return memory.expectedAt(Change.WINDOW);
     }
 
     /** Computes the next plan, if there is one. Its result must reach {@link #planned} before the next call. */
@@ -370,26 +340,12 @@ public final class ClusterQueue {
         if (preallocator.dueAt() <= timestamp()) {
             preallocator.refresh(timestamp());
         }
-        if (nextPlanMillis() > now) {
+        if (nextPlanMillis() > now.millis()) {
             return Optional.empty();
         }
-        ReservationCalendar calendar = advanceCalendar();
-        preemptions.advance(timestamp());
-        if (starts.hasNews() || growth.wakeAt() <= timestamp()) {
-            preemptions.reconsider(now);
-        }
-        return phases.plan(now, () -> starts.openNodes(calendar), signals);
-    }
-
-    /** Returns the present reservation windows. If one has begun or ended, all blocked jobs are examined again. */
-    private ReservationCalendar advanceCalendar() {
-        if (calendarChangeAt <= timestamp()) {
-            starts.recheckAll();
-        }
-        starts.recheckIfDue(timestamp());
-        ReservationCalendar calendar = tracker.calendar(timestamp());
-        calendarChangeAt = calendar.nextChange();
-        return calendar;
+        memory.advance(timestamp());
+        memory.expect(Change.WINDOW, tracker.calendar(timestamp()).nextChange());
+        return phases.plan(timestamp(), signals);
     }
 
     /** Returns what the last call of {@link #plan} that had work has done. */
@@ -403,7 +359,8 @@ public final class ClusterQueue {
      * @param refused the message for each job that the ledger refused; these back off
      */
     public void planned(Plan plan, Map<String, String> refused) {
-        starts.committed(timestamp());
+        starts.committed();
+        memory.changed(Change.QUEUED_JOB);
         for (GangPlacement gang : plan.getGangsList()) {
             String uid = gang.getJobUid();
             Optional<Job> job = tracker.state().job(uid).map(JobEntry::job);
@@ -416,12 +373,12 @@ public final class ClusterQueue {
                     || job.filter(JobFacts::isQueued)
                             .filter(JobGates::isSchedulable)
                             .isPresent()) {
-                tracker.released();
+                memory.changed(Change.PLAN_UNDONE);
             }
             job.ifPresent(this::update);
         }
         if (!refused.isEmpty()) {
-            preemptions.backOff(now);
+            phases.preemptor.backOff(now);
         }
     }
 
@@ -432,10 +389,10 @@ public final class ClusterQueue {
     public boolean probeStart(Job job) {
         BackfillReservations before = reservations();
         pending.put(job, now);
-        List<GangPlacement> gangs = starts.start(
-                new Phase.Input(now, starts.openNodes(tracker.calendar(timestamp())), NodeSignals.NONE, false));
+        List<GangPlacement> gangs =
+                starts.pass(timestamp(), NodeSignals.NONE, false).gangs();
         if (!gangs.isEmpty()) {
-            tracker.released();
+            memory.changed(Change.PLAN_UNDONE);
         }
         gangs.forEach(gang -> reload(gang.getJobUid()));
         parts.heads().adopt(before);
@@ -464,7 +421,7 @@ public final class ClusterQueue {
                         now,
                         pending.byUid(),
                         starts.searches(),
-                        preemptions.blocked(),
+                        phases.preemptor.blocked(),
                         backoff.conflicts(),
                         setAside()),
                 reasons);
@@ -473,7 +430,11 @@ public final class ClusterQueue {
     /** Returns what other threads may read of this moment. */
     public PublishedQueue published() {
         return new PublishedQueue(
-                waits(), reservations(), preallocated(), preemptions.blocked().byService(), setAside());
+                waits(),
+                reservations(),
+                preallocated(),
+                phases.preemptor.blocked().byService(),
+                setAside());
     }
 
     /** Returns a job's expected run time in milliseconds, if it is known. Any thread may call this. */
@@ -483,7 +444,8 @@ public final class ClusterQueue {
 
     /** Lists the first {@code limit} of the selected jobs. */
     public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
-        return new SnapshotBuilder(tracker, pending, timestamp()).build(now, history, reservations(), selected, limit);
+        return new SnapshotBuilder(tracker, pending, timestamp())
+                .build(now.millis(), history, reservations(), selected, limit);
     }
 
     /** Takes a {@link #snapshot} in which the only selected job is one that has not been submitted. */
@@ -497,6 +459,6 @@ public final class ClusterQueue {
     }
 
     private long timestamp() {
-        return now + tracker.state().meta().getWallOffsetMillis();
+        return now.timestamp(tracker.state());
     }
 }

@@ -32,12 +32,13 @@ import java.util.Optional;
 final class CordonedStarts {
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final DefaultScheduler scheduler;
     private final Map<String, SearchFailure> failures = new LinkedHashMap<>();
 
     CordonedStarts(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
+        this.scheduler = tracker.probing();
     }
 
     /** Returns, by uid, why such jobs did not fit. The failure that the pass has found would blame the cordon. */

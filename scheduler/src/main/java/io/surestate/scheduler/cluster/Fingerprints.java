@@ -18,8 +18,8 @@ final class Fingerprints {
     }
 
     /** Returns a number other than 0. */
-    static long of(Reserved reserved) {
-        return with(with(of(reserved.nodes()), of(reserved.consumables())), 0) | 1;
+    static long of(long holder, Reserved reserved) {
+        return with(with(with(of(reserved.nodes()), of(reserved.consumables())), holder), 0) | 1;
     }
 
     private static long of(Set<String> names) {

@@ -7,11 +7,12 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.claim.AwaitedNodes;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.GrowthParts;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
@@ -39,44 +40,41 @@ final class Growth {
     private final PassParts parts;
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler;
-    private final PlanBackoff backoff;
+
     private final BrokenSliceRelease brokenSlices;
     private final GrowthDelays delays = new GrowthDelays();
     /** Holds the last gang of the previous turn. If it is empty, the next turn begins with the first gang. */
     private Optional<PendingJob> cursor = Optional.empty();
 
-    private long wakeAt = Long.MAX_VALUE;
-    /** Holds the timestamp at which the first delay ends, of all turns since the first gang had one. */
-    private long delayedUntil = Long.MAX_VALUE;
+    private ClusterTime wakeAt = ClusterTime.NEVER;
+    /** Holds when the first delay ends, of all turns since the first gang had one. */
+    private ClusterTime delayedUntil = ClusterTime.NEVER;
 
-    Growth(PassParts parts, PlanBackoff backoff, BrokenSliceRelease brokenSlices) {
+    Growth(PassParts parts, BrokenSliceRelease brokenSlices) {
         this.parts = parts;
         this.tracker = parts.tracker();
         this.scheduler = parts.scheduler();
-        this.backoff = backoff;
+
         this.brokenSlices = brokenSlices;
     }
 
-    /** Returns the timestamp at which to call {@link #grow} again even if nothing changes. */
-    long wakeAt() {
-        return Math.min(wakeAt, delayedUntil);
+    /** Returns when to call {@link #grow} again even if nothing changes. */
+    ClusterTime wakeAt() {
+        return wakeAt.min(delayedUntil);
     }
 
     GrowthDelays delays() {
         return delays;
     }
 
-    List<GangPlacement> grow(Phase.Input input) {
-        ReservationCalendar calendar = input.calendar();
-
-        NodeSignals signals = input.signals();
-        List<JobEntry> gangs = next(calendar.now());
+    List<GangPlacement> grow(OpenNodes toStarts, NodeSignals signals) {
+        List<JobEntry> gangs = next(toStarts.now());
         if (gangs.isEmpty()) {
             return List.of();
         }
         ClusterState state = tracker.state();
-        OpenNodes open = openNodes(input);
-        open.awaited().forEach(nodes -> wakeAt = Math.min(wakeAt, nodes.untilMillis()));
+        OpenNodes open = openNodes(toStarts);
+        open.awaited().forEach(nodes -> wakeAt = wakeAt.min(ClusterTime.at(nodes.untilMillis(), state)));
         scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
         TenantUsage usage = tracker.usage().overlay();
         List<GangPlacement> grown = new ArrayList<>();
@@ -89,11 +87,12 @@ final class Growth {
                             || tracker.imex().endsPlan(state, grown.getLast(), grown.size()))) {
                 break;
             }
-            wakeAt = Math.min(wakeAt, open.domainWait(job).endTimestamp());
+            wakeAt = wakeAt.min(open.domainWait(job).end());
             // A gang that waits keeps the resources in this turn, or one of lower priority would always get them.
             Optional<GangPlacement> possible = JobFailure.attribute(
-                    job, () -> place(Claimant.growing(tracker, entry, calendar.now()), open, usage));
-            ifWorthwhile(entry, possible, calendar.now()).ifPresent(grown::add);
+                    job,
+                    () -> place(Claimant.growing(tracker, entry, open.calendar().now()), open, usage));
+            ifWorthwhile(entry, possible, open.now()).ifPresent(grown::add);
         }
         List<GangPlacement> plan = grown.isEmpty() ? moveSlice(gangs, open) : grown;
         return plan.isEmpty() ? moveBroken(gangs, open, signals) : plan;
@@ -107,8 +106,8 @@ final class Growth {
     }
 
     /** Returns what is open to growth. */
-    OpenNodes openNodes(Phase.Input input) {
-        return input.open().withAwaited(AwaitedNodes.of(tracker, parts.pending(), parts.planner(), input.open()));
+    OpenNodes openNodes(OpenNodes toStarts) {
+        return toStarts.withAwaited(AwaitedNodes.of(parts.pending(), parts.feasibility(), toStarts));
     }
 
     /** Releases at most one broken slice that fits elsewhere. It joins again in a later turn. */
@@ -120,12 +119,10 @@ final class Growth {
                 .orElse(List.of());
     }
 
-    private Optional<GangPlacement> ifWorthwhile(JobEntry entry, Optional<GangPlacement> possible, long timestamp) {
-        long offset = tracker.state().meta().getWallOffsetMillis();
-        long now = timestamp - offset;
-        long due = delays.dueMillis(entry, possible, now);
-        if (due > now) {
-            delayedUntil = due == Long.MAX_VALUE ? delayedUntil : Math.min(delayedUntil, due + offset);
+    private Optional<GangPlacement> ifWorthwhile(JobEntry entry, Optional<GangPlacement> possible, ClusterTime now) {
+        ClusterTime due = delays.due(entry, possible, now);
+        if (due.isAfter(now)) {
+            delayedUntil = delayedUntil.min(due);
             return Optional.empty();
         }
         possible.ifPresent(placement -> delays.grown(entry, placement, now));
@@ -135,19 +132,19 @@ final class Growth {
     /** Moves at most one gang, since each needs a view without its own tasks. Its time limit begins anew. */
     private List<GangPlacement> moveBroken(List<JobEntry> gangs, OpenNodes open, NodeSignals signals) {
         BrokenGangMove move = new BrokenGangMove(tracker, scheduler);
-        long clusterMillis = open.calendar().now() - tracker.state().meta().getWallOffsetMillis();
+
         return gangs.stream()
-                .filter(entry -> BrokenGangMove.isDue(tracker.state(), entry, clusterMillis))
+                .filter(entry -> BrokenGangMove.isDue(tracker.state(), entry, open.now()))
                 .flatMap(entry -> JobFailure.attribute(entry.job(), () -> move.place(entry, open, signals)).stream())
                 .limit(1)
                 .toList();
     }
 
     /** Returns the gangs of this turn. At each priority, those within a guarantee go first, and then the oldest. */
-    private List<JobEntry> next(long now) {
+    private List<JobEntry> next(ClusterTime now) {
         ClusterState state = tracker.state();
-        wakeAt = Long.MAX_VALUE;
-        delayedUntil = cursor.isEmpty() || state.growing().isEmpty() ? Long.MAX_VALUE : delayedUntil;
+        wakeAt = ClusterTime.NEVER;
+        delayedUntil = cursor.isEmpty() || state.growing().isEmpty() ? ClusterTime.NEVER : delayedUntil;
         if (state.growing().isEmpty()) {
             cursor = Optional.empty();
             return List.of();
@@ -165,9 +162,9 @@ final class Growth {
             if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING || !JobFacts.isOwn(job)) {
                 continue;
             }
-            long backoffEnd = backoff.untilMillis(next.uid()) + state.meta().getWallOffsetMillis();
-            if (backoffEnd > now) {
-                wakeAt = Math.min(wakeAt, backoffEnd);
+            ClusterTime backoffEnd = parts.backoff().until(next.uid());
+            if (backoffEnd.isAfter(now)) {
+                wakeAt = wakeAt.min(backoffEnd);
             } else {
                 part.add(next);
             }
@@ -180,7 +177,8 @@ final class Growth {
                 .sorted(Comparator.comparingInt(
                                 (JobEntry entry) -> -entry.job().getSpec().getPriority())
                         .thenComparing(entry -> borrows.computeIfAbsent(
-                                entry.job().getUid(), first -> !Claimant.mayGrowWithinGuarantee(tracker, entry.job()))))
+                                entry.job().getUid(),
+                                first -> !new GuaranteedQuota(tracker).hasRoomToGrow(entry.job()))))
                 .toList();
     }
 

@@ -5,9 +5,11 @@ import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
  * followed a growth before that had paid off. From then on, resources are expected to stay free for as long again as they
  * have been, and the gang grows once that pays for the restart now and the one at the next preemption.
  *
- * <p>This is soft state, so under a new leader each gang grows at once again. Times are cluster time. Not thread-safe.
+ * <p>This is soft state, so under a new leader each gang grows at once again.  Not thread-safe.
  */
 final class GrowthDelays {
     private static final int RESTARTS = 2;
@@ -30,12 +32,12 @@ final class GrowthDelays {
     /** Holds what has happened to a gang since it last grew. */
     private static final class History {
         /** Maps each size to the time since which the gang could have had it. Larger sizes have later times. */
-        final TreeMap<Integer, Long> possibleSince = new TreeMap<>();
+        final TreeMap<Integer, ClusterTime> possibleSince = new TreeMap<>();
 
         int size;
         int target;
         long allocatedMillis;
-        long paidOffMillis;
+        ClusterTime paidOff = ClusterTime.ZERO;
         /** Tells whether a preemption explains why the gang has less than {@link #size}. */
         boolean preempted;
 
@@ -43,7 +45,7 @@ final class GrowthDelays {
     }
 
     /** Takes a plan's evictions, before it is committed. */
-    void preempting(ClusterState state, List<GangPlacement> gangs, long now) {
+    void preempting(ClusterState state, List<GangPlacement> gangs, ClusterTime now) {
         gangs.stream()
                 .flatMap(gang -> gang.getEvictionsList().stream())
                 .map(Eviction::getAllocation)
@@ -51,12 +53,12 @@ final class GrowthDelays {
                 .flatMap(victim -> Stream.ofNullable(byJob.get(victim.getTask().getJobUid())))
                 .forEach(history -> {
                     history.preempted = true;
-                    history.delayed |= now < history.paidOffMillis;
+                    history.delayed |= history.paidOff.isAfter(now);
                 });
     }
 
-    /** Records what a gang could add now, and returns from when it should, or {@link Long#MAX_VALUE}. */
-    long dueMillis(JobEntry entry, Optional<GangPlacement> possible, long now) {
+    /** Records what a gang could add now, and returns from when it should, or {@link ClusterTime#NEVER}. */
+    ClusterTime due(JobEntry entry, Optional<GangPlacement> possible, ClusterTime now) {
         Job job = entry.job();
         int size = size(entry);
         int gain = possible.map(placement -> gain(entry, placement)).orElse(0);
@@ -67,19 +69,20 @@ final class GrowthDelays {
         }
         history.size = size;
         history.preempted = false;
-        NavigableMap<Integer, Long> atLeast = history.possibleSince.tailMap(size + gain, true);
-        long since = atLeast.values().stream().findFirst().orElse(now);
+        NavigableMap<Integer, ClusterTime> atLeast = history.possibleSince.tailMap(size + gain, true);
+        ClusterTime since = atLeast.values().stream().findFirst().orElse(now);
         atLeast.clear();
         history.possibleSince.put(size + gain, since);
         if (!history.delayed || gain == 0) {
             return now;
         }
-        long due = history.possibleSince.tailMap(size, false).entrySet().stream()
-                .mapToLong(larger -> larger.getValue() + RESTARTS * paybackMillis(job, size, larger.getKey() - size))
-                .min()
+        ClusterTime due = history.possibleSince.tailMap(size, false).entrySet().stream()
+                .map(larger -> larger.getValue().plus(RESTARTS * paybackMillis(job, size, larger.getKey() - size)))
+                .min(Comparator.naturalOrder())
                 .orElseThrow();
-        long expires = job.getStatus().getExpiresMillis();
-        return expires != 0 && Math.max(now, due) + paybackMillis(job, size, gain) > expires ? Long.MAX_VALUE : due;
+        return now.max(due).plus(paybackMillis(job, size, gain)).isAfter(ClusterTime.expiryOf(job))
+                ? ClusterTime.NEVER
+                : due;
     }
 
     /** Nothing delays a resize that a user asks for, a new attempt, or the replacement of a lost task. */
@@ -90,7 +93,7 @@ final class GrowthDelays {
                 || job.getStatus().getSliceWaitUntilMillis() != 0;
     }
 
-    void grown(JobEntry entry, GangPlacement placement, long now) {
+    void grown(JobEntry entry, GangPlacement placement, ClusterTime now) {
         Job job = entry.job();
         int gain = gain(entry, placement);
         if (gain > 0) {
@@ -99,7 +102,7 @@ final class GrowthDelays {
             history.size = size(entry) + gain;
             history.target = target(job);
             history.allocatedMillis = job.getStatus().getAllocatedMillis();
-            history.paidOffMillis = now + RESTARTS * paybackMillis(job, size(entry), gain);
+            history.paidOff = now.plus(RESTARTS * paybackMillis(job, size(entry), gain));
         }
     }
 

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFailure;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.recurring.RecurringJobs;
@@ -101,8 +102,9 @@ public final class GuardedQueue {
             Optional<Job> job = state.job(failure.uid()).map(JobEntry::job);
             Throwable error = Objects.requireNonNullElse(failure.getCause(), failure);
             SetAsideJobs before = queue.setAside();
-            discard(job.map(failed -> before.with(state, failed, error, now)).orElse(before));
-            if (before.untilMillis(failure.uid()) != 0) {
+            discard(job.map(failed -> before.with(state, failed, error, new ClusterTime(now)))
+                    .orElse(before));
+            if (before.until(failure.uid()).isPresent()) {
                 // Setting the job aside has not helped.
                 throw failure;
             }

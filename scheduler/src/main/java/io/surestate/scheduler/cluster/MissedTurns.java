@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Turn;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Set;
@@ -9,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * Gives an external scheduler no turn for a moment after it has let one pass. Otherwise its jobs would hand the idle resources on to each
- * other. They stay in the queue meanwhile, so that a gang keeps its reservation. Times are cluster time. Not thread-safe.
+ * other. They stay in the queue meanwhile, so that a gang keeps its reservation.  Not thread-safe.
  */
 final class MissedTurns {
     static final long PAUSE_MILLIS = 1_000;
@@ -27,13 +28,13 @@ final class MissedTurns {
     }
 
     /** Reads the ends of turns from the state, which shows them before the jobs are updated. Returns whether a pause has ended. */
-    boolean follow(ClusterState state, long now) {
+    boolean follow(ClusterState state, ClusterTime now) {
         open.removeIf(uid -> {
             Turn turn = state.job(uid)
                     .map(entry -> entry.job().getStatus().getTurn())
                     .orElse(Turn.getDefaultInstance());
             if (turn.getHold().isEmpty() && turn.getMissed() > 0) {
-                pauses.set(turn.getClaimant(), now + PAUSE_MILLIS);
+                pauses.set(turn.getClaimant(), now.plus(PAUSE_MILLIS));
             }
             return turn.getHold().isEmpty();
         });
@@ -44,8 +45,8 @@ final class MissedTurns {
         return job.getStatus().hasTurn() && pauses.has(job.getStatus().getTurn().getClaimant());
     }
 
-    /** Returns when the next pause ends, or {@link Long#MAX_VALUE}. */
-    long nextMillis() {
+    /** Returns when the next pause ends, or {@link ClusterTime#NEVER}. */
+ ClusterTime nextEnd() {
         return pauses.earliest();
     }
 }

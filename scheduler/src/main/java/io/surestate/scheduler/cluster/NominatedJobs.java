@@ -4,11 +4,15 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
@@ -20,40 +24,39 @@ final class NominatedJobs {
     /** One turn looks at this many jobs. */
     private static final int JOBS_MAX = 64;
 
+    private static final Key<Void, Boolean> NONE_FITS = new Key<>(Dependency.RESERVATIONS);
+
     private final PassParts parts;
     private final UsageTracker tracker;
-    private final PlanBackoff backoff;
-    private long triedAtRelease = -1;
 
-    NominatedJobs(PassParts parts, PlanBackoff backoff) {
+    NominatedJobs(PassParts parts) {
         this.parts = parts;
         this.tracker = parts.tracker();
-        this.backoff = backoff;
     }
 
     /** Places at most one job, since the nodes that it gives up are free for the next. */
-    List<GangPlacement> start(Phase.Input input) {
+    List<GangPlacement> start(OpenNodes open, NodeSignals signals) {
         ClusterState state = tracker.state();
-        if (triedAtRelease == tracker.releaseCount()) {
+        if (tracker.memory().find(NONE_FITS).isPresent()) {
             return List.of();
         }
         List<Job> jobs = state.nominatedJobs().stream()
                 .flatMap(uid -> state.job(uid).stream())
                 .filter(entry -> entry.state() == JobState.NOMINATED && JobFacts.isOwn(entry.job()))
                 .map(JobEntry::job)
-                .filter(job -> backoff.untilMillis(job.getUid()) <= input.clusterMillis())
+                .filter(job -> !parts.backoff().until(job.getUid()).isAfter(open.now()))
                 .limit(JOBS_MAX)
                 .toList();
         if (!jobs.isEmpty()) {
-            parts.scheduler().show(parts.views().of(state, tracker.nodes(), input.signals()));
+            parts.showFreeNodes(signals);
         }
         for (Job job : jobs) {
-            Optional<GangPlacement> placed = JobFailure.attribute(job, () -> place(job, input.open()));
+            Optional<GangPlacement> placed = JobFailure.attribute(job, () -> place(job, open));
             if (placed.isPresent()) {
                 return List.of(placed.get());
             }
         }
-        triedAtRelease = tracker.releaseCount();
+        tracker.memory().put(NONE_FITS, true);
         return List.of();
     }
 
@@ -68,7 +71,8 @@ final class NominatedJobs {
         Claimant any = Claimant.starting(tracker, job);
         TenantUsage others = tracker.usage().overlay();
         others.add(any.accounts(), held, -1, 0);
-        int level = others.guaranteeLevel(job.getTenant(), held.amounts());
+        GuaranteedQuota guaranteed = new GuaranteedQuota(tracker, others);
+        int level = guaranteed.level(job, held.amounts());
         Optional<GangPlacement> placed = open.forPreemptionBy(job, level)
                 .place(
                         parts.scheduler(),
@@ -76,8 +80,8 @@ final class NominatedJobs {
                         others.overlay())
                 .placement();
         Optional<GangPlacement> enough = placed.filter(gang -> gang.getPlacementsCount() >= nominated.size()
-                && others.guaranteeLevel(
-                                job.getTenant(),
+                && guaranteed.level(
+                                job,
                                 tracker.measure(gang.toBuilder()
                                         .clearPlacements()
                                         .addAllPlacements(

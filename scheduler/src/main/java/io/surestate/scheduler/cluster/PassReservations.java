@@ -7,6 +7,8 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.cluster.backfill.HeadReservations;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.claim.ReservedQuota;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
@@ -33,6 +35,7 @@ final class PassReservations {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final TenantUsage quota;
+    private final OpenNodes windows;
     private final long now;
     private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
 
@@ -55,7 +58,7 @@ final class PassReservations {
      * The first blocked job of a part.
      *
      * @param nodes those that it could ever use
-     * @param key a number other than 0 that identifies what is reserved
+     * @param key a number other than 0 that identifies the job and what is reserved for it
      */
     record Head(BackfillReservation reservation, SearchFailure failure, BitSet nodes, long key) {
         boolean concerns(BitSet others) {
@@ -65,12 +68,13 @@ final class PassReservations {
     }
 
     /** Creates reservations that add the quota they reserve to {@code quota}, the usage as the pass sees it. */
-    PassReservations(PassParts parts, TenantUsage quota, long now) {
+    PassReservations(PassParts parts, OpenNodes windows, TenantUsage quota) {
         this.heads = parts.heads();
         this.tracker = parts.tracker();
         this.pending = parts.pending();
         this.quota = quota;
-        this.now = now;
+        this.windows = windows;
+        this.now = windows.calendar().now();
     }
 
     List<Head> heads() {
@@ -86,6 +90,12 @@ final class PassReservations {
         return made.size() == 1 && made.get(0).concerns(nodes)
                 ? made
                 : made.stream().filter(head -> head.concerns(nodes)).toList();
+    }
+
+    /** Returns what the windows and those heads leave to these jobs. */
+    OpenNodes openTo(RequestClass requests) {
+        return windows.withReservations(new BackfillReservations(
+                headsOf(requests).stream().map(Head::reservation).toList()));
     }
 
     /** Returns whether these jobs may still get a reservation, since they share no node with a head. */
@@ -200,7 +210,11 @@ final class PassReservations {
             return false;
         }
         BitSet nodes = entry.requests().nodes(tracker);
-        made.add(new Head(head.get(), failure, nodes, Fingerprints.of(head.get().reserved())));
+        made.add(new Head(
+                head.get(),
+                failure,
+                nodes,
+                Fingerprints.of(entry.id(), head.get().reserved())));
         closed.or(nodes);
         open.clear();
         pending.classes().stream()
@@ -246,9 +260,7 @@ final class PassReservations {
      */
     boolean isPartlyLent(RequestClass requests, QueuedJob job, GangPlacement placement) {
         return placement.getPlacementsCount() > 1
-                && headsOf(requests).stream()
-                        .map(Head::reservation)
-                        .filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
+                && openTo(requests).lentTo(job).all().stream()
                         .anyMatch(reservation -> !placement.getPlacementsList().stream()
                                 .allMatch(task -> reservation.reserved().nodes().contains(task.getNode())));
     }

@@ -9,6 +9,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.BlockedJobs.Restrictions;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -30,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Searches the nodes for the jobs of one {@link SchedulingPass}, and records each failure in the job's request class. Single use. */
+/** Searches the nodes for the jobs of one {@link SchedulingPass}, and tells {@link BlockedJobs} of each failure. Single use. */
 final class PassSearch {
     private static final WaitReason NO_ROOM = WaitReasons.of(WaitCode.WAIT_CODE_RESOURCES);
     private static final WaitReason INFEASIBLE = WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
@@ -40,53 +41,57 @@ final class PassSearch {
     private final NodeSignals signals;
     private final TenantUsage quota;
     private final PassReservations reservations;
-    private final PassRestrictions restrictions;
+    private final BlockedJobs blocked;
     private final ImageLocality imageLocality;
     private final DataSetLocality dataSets;
     private final ReplicaSpread replicas;
 
-    private final Map<PassRestrictions.Key, NodeScope> scopes = new LinkedHashMap<>();
-    private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
+    private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
+    private final Map<Preferred, NodeScope> preferredScopes = new LinkedHashMap<>();
     private boolean shown;
+
+    private record Preferred(NodeScope scope, List<String> windows, List<String> lenders) {}
 
     PassSearch(
             PassParts parts,
             NodeSignals signals,
             TenantUsage quota,
             PassReservations reservations,
-            PassRestrictions restrictions) {
+            BlockedJobs blocked) {
         this.parts = parts;
         this.tracker = parts.tracker();
         this.signals = signals;
         this.quota = quota;
         this.reservations = reservations;
-        this.restrictions = restrictions;
+        this.blocked = blocked;
         this.replicas = new ReplicaSpread(tracker.state(), signals);
         this.dataSets = new DataSetLocality(tracker.state(), signals);
         this.imageLocality = new ImageLocality(tracker.state(), signals);
     }
 
     /** Returns a placement for the job if it fits. The scheduler then counts those resources as taken. */
-    Optional<GangPlacement> search(PendingJobs.Entry entry, QueuedJob job, long now) {
+    Optional<GangPlacement> search(PendingJobs.Entry entry, QueuedJob job) {
         RequestClass requests = entry.requests();
-        PassRestrictions.Key key = restrictions.of(requests, job);
         if (!shown) {
             shown = true;
-            parts.scheduler().show(parts.views().of(tracker.state(), tracker.nodes(), signals));
+            parts.showFreeNodes(signals);
         }
         long began = parts.budget().nanos();
-        NodeScope permitted = permitted(entry, job, key);
-        QuotaPlacer.Result result = place(entry, job, key, permitted, now);
-        if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
+        OpenNodes open = reservations.openTo(requests);
+        Restrictions restrictions = blocked.restrictions(requests, job);
+        // Jobs share this scope, so each gang brings its own failed nodes.
+        NodeScope permitted = scopes.computeIfAbsent(restrictions, same -> open.scope(requests, job));
+        QuotaPlacer.Result result = place(entry, job, open, permitted);
+        if (result.placement().isPresent()) {
+            parts.feasibility().placed(requests);
+            replicas.placed(entry.job(), result.placement().get());
+        } else if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
             // The jobs of other users may well fit.
             parts.budget().failed(requests);
-            entry.limited()
-                    .holdBack(result.violation().orElseThrow(), tracker, reservations.limitKey(entry.accounts()));
-        } else if (result.placement().isEmpty()) {
-            failed(entry, job, key, permitted, result.violation());
+            blocked.checked(entry.limited(), result.violation());
         } else {
-            requests.placed(tracker.inventoryChangeCount());
-            replicas.placed(entry.job(), result.placement().get());
+            parts.budget().failed(requests);
+            blocked.failed(requests, restrictions, failure(entry, job, open, permitted, result.violation()));
         }
         parts.budget().searched(began, result.placement().isPresent());
         return result.placement().map(this::withTelemetry);
@@ -103,28 +108,18 @@ final class PassSearch {
         return recorded.build();
     }
 
-    /** Jobs share this scope, so each gang brings its own failed nodes. */
-    private NodeScope permitted(PendingJobs.Entry entry, QueuedJob job, PassRestrictions.Key key) {
-        return scopes.computeIfAbsent(
-                key,
-                same -> OpenNodes.outside(
-                        restrictions.closedTo(entry.requests(), job.requested()),
-                        restrictions.binding(entry.requests(), job)));
-    }
-
     /** Tries the preferred nodes, then all permitted ones, and then the tenant's pre-allocations. */
-    private QuotaPlacer.Result place(
-            PendingJobs.Entry entry, QueuedJob job, PassRestrictions.Key key, NodeScope permitted, long now) {
+    private QuotaPlacer.Result place(PendingJobs.Entry entry, QueuedJob job, OpenNodes open, NodeScope permitted) {
         RequestClass requests = entry.requests();
         NodeScope scope = tracker.imex().narrow(tracker.state(), entry.job(), permitted);
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
-        parts.planner().excludeSuspects(entry, now);
+        parts.feasibility().excludeSuspects(entry, open.closedTo(requests, JobFacts.limit(entry.job())));
         PendingGang gang = entry.gang(tracker);
-        for (NodeScope nodes : triedFirst(entry, job, gang, scope)) {
+        for (NodeScope nodes : triedFirst(entry, job, open, gang, scope)) {
             QuotaPlacer.Result tried = placer.place(gang, entry.accounts(), quota, nodes);
             int domains = parts.scheduler().lastDomains();
             if (!requests.rigid
-                    && !requests.key.channel().choosesDomain()
+                    && !requests.traits.channel().choosesDomain()
                     && tried.placement()
                             .filter(placed -> placed.getPlacementsCount() < gang.fullSize())
                             .isPresent()) {
@@ -134,7 +129,7 @@ final class PassSearch {
             }
             if (tried.placement().isPresent()
                     && domains > 1
-                    && ownWindows(requests).isEmpty()) {
+                    && open.activeFor(requests.tenant()).isEmpty()) {
                 // Only the tenant's own reservation is worth a further domain.
                 parts.scheduler().undo();
                 if (!parts.scheduler()
@@ -149,8 +144,8 @@ final class PassSearch {
             }
         }
         QuotaPlacer.Result result = placer.place(gang, entry.accounts(), quota, scope);
-        if (result.placement().isEmpty() && key.isBehindHead()) {
-            result = preallocated(requests, job)
+        if (result.placement().isEmpty()) {
+            result = preallocated(requests, job, open)
                     .map(nodes -> tracker.imex().narrow(tracker.state(), entry.job(), nodes))
                     .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
                     .filter(tried -> tried.placement().isPresent())
@@ -163,15 +158,16 @@ final class PassSearch {
      * Returns the parts of the scope that the job prefers, best first. Within each, the nodes that have its data sets come first. Once a
      * service is in enough domains, its data sets count more than an even spread.
      */
-    private List<NodeScope> triedFirst(PendingJobs.Entry entry, QueuedJob job, PendingGang gang, NodeScope scope) {
+    private List<NodeScope> triedFirst(
+            PendingJobs.Entry entry, QueuedJob job, OpenNodes open, PendingGang gang, NodeScope scope) {
         RequestClass requests = entry.requests();
         List<String> avoided = gang.avoided().disfavored();
         boolean plain = requests.rigid && avoided.isEmpty();
-        boolean choosesDomain = requests.key.channel().choosesDomain();
+        boolean choosesDomain = requests.traits.channel().choosesDomain();
         List<NodeScope> places = new ArrayList<>();
         List<NodeScope> evenSpread = new ArrayList<>();
         if (plain) {
-            preferred(requests, job, scope).ifPresent(places::add);
+            preferred(requests, job, open, scope).ifPresent(places::add);
         }
         if (choosesDomain) {
             places.addAll(RoomiestDomains.of(
@@ -198,16 +194,18 @@ final class PassSearch {
      * Returns the nodes of the tenant's active pre-allocations. They are within its guarantee, which overrides the
      * backfill reservation of another tenant.
      */
-    private Optional<NodeScope> preallocated(RequestClass requests, QueuedJob job) {
-        List<Window> own = restrictions.activeWindows(
-                window -> window.preallocated() && window.admits(List.of(requests.tenant())));
-        BackfillReservations binding = restrictions.binding(requests, job);
+    private Optional<NodeScope> preallocated(RequestClass requests, QueuedJob job, OpenNodes open) {
+        List<Window> own = open.activeFor(requests.tenant()).stream()
+                .filter(window -> window.preallocated() && window.admits(List.of(requests.tenant())))
+                .toList();
+        BackfillReservations binding = open.binding(job);
         if (own.isEmpty()
+                || binding.isEmpty()
                 || binding.all().stream()
                         .anyMatch(other -> other.job().getTenant().equals(requests.tenant()))) {
             return Optional.empty();
         }
-        return Optional.of(NodeScope.outside(restrictions.closedTo(requests, job.requested()))
+        return Optional.of(NodeScope.outside(open.closedTo(requests, job.requested()))
                 .without(new Reserved(Set.of(), binding.reserved().consumables()))
                 .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
     }
@@ -216,50 +214,38 @@ final class PassSearch {
      * Returns the reserved nodes that this job may use and most others may not. It tries them first, so that the others
      * find free nodes.
      */
-    private Optional<NodeScope> preferred(RequestClass requests, QueuedJob job, NodeScope scope) {
-        List<Window> own = ownWindows(requests);
-        BackfillReservations lending = restrictions.lent(requests, job);
+    private Optional<NodeScope> preferred(RequestClass requests, QueuedJob job, OpenNodes open, NodeScope scope) {
+        List<Window> own = open.activeFor(requests.tenant());
+        BackfillReservations lending = open.lentTo(job);
         Set<String> lent = lending.reserved().nodes();
         if (own.isEmpty() && lent.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(preferredScopes.computeIfAbsent(
-                List.of(scope, PassRestrictions.names(own), lending.uids()),
+                new Preferred(scope, Window.names(own), lending.uids()),
                 same -> own.isEmpty()
                         ? scope.within(lent)
                         : scope.filter(
                                 node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
     }
 
-    private List<Window> ownWindows(RequestClass requests) {
-        return restrictions.activeWindows(window -> window.admits(tracker.tree().path(requests.tenant())));
-    }
-
-    private void failed(
+    private SearchFailure failure(
             PendingJobs.Entry entry,
             QueuedJob job,
-            PassRestrictions.Key key,
+            OpenNodes open,
             NodeScope scope,
             Optional<TenantUsage.Violation> violation) {
         RequestClass requests = entry.requests();
-        parts.budget().failed(requests);
-        if (requests.feasibilityCheckedAtInventory != tracker.inventoryChangeCount()) {
-            requests.feasibilityCheckedAtInventory = tracker.inventoryChangeCount();
-            requests.infeasibleAtInventory =
-                    parts.planner().probeEmptyCluster(entry) ? -1 : tracker.inventoryChangeCount();
-        }
+        boolean feasible = parts.feasibility().isFeasible(entry);
         SearchFailure.Limits limits = new SearchFailure.Limits(
-                restrictions.binding(requests, job).uids(),
+                open.binding(job).uids(),
                 violation.isPresent() ? 0 : entry.gang(tracker).domainsMax(),
-                restrictions.closedTo(requests, job.requested()),
-                restrictions.closedTo(requests, JobFacts.limit(entry.job())),
-                requests.excluded);
-        requests.failed(
-                tracker.releaseCount(),
-                key,
-                violation.isPresent()
-                        ? SearchFailure.exceeding(violation.get(), countsJobsAhead(violation.get()), limits)
-                        : SearchFailure.of(code(entry, scope), limits));
+                open.closedTo(requests, job.requested()),
+                open.closedTo(requests, JobFacts.limit(entry.job())),
+                requests.excluded());
+        return violation.isPresent()
+                ? SearchFailure.exceeding(violation.get(), countsJobsAhead(violation.get()), limits)
+                : SearchFailure.of(feasible ? code(entry, scope) : INFEASIBLE, limits);
     }
 
     private boolean countsJobsAhead(TenantUsage.Violation exceeded) {
@@ -269,9 +255,7 @@ final class PassSearch {
 
     /** Tells apart only the causes on which a decision depends. */
     private WaitReason code(PendingJobs.Entry entry, NodeScope scope) {
-        if (entry.requests().infeasibleAtInventory == tracker.inventoryChangeCount()) {
-            return INFEASIBLE;
-        }
+
         return tracker.imex()
                 .filterFor(tracker.state(), entry.job())
                 .filter(filter -> !waitsForDomain(entry, scope.with(filter)))

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,31 +21,31 @@ final class PlanBackoff {
     private TreePMap<String, String> conflicts = TreePMap.empty();
     private SetAsideJobs setAside;
 
-    private record Refused(int times, long untilMillis) {}
+    private record Refused(int times, ClusterTime until) {}
 
     PlanBackoff(SetAsideJobs setAside) {
         this.setAside = setAside;
     }
 
-    void refused(String jobUid, String message, long nowMillis) {
+    void refused(String jobUid, String message, ClusterTime now) {
         int times = 1 + (byJob.containsKey(jobUid) ? byJob.get(jobUid).times() : 0);
         int doublings = Math.min(DOUBLINGS_MAX, times - TRIES_AT_ONCE);
         long wait = doublings < 0 ? 0 : Math.min(WAIT_MILLIS_MAX, WAIT_MILLIS_MIN << doublings);
-        byJob.put(jobUid, new Refused(times, nowMillis + wait));
+        byJob.put(jobUid, new Refused(times, now.plus(wait)));
         conflicts = conflicts.plus(jobUid, message);
     }
 
     /** Takes the latest version of a job, and returns whether it is still set aside. */
-    boolean isSetAside(Job job, long nowMillis) {
-        setAside = setAside.following(job, nowMillis);
-        return setAside.untilMillis(job.getUid()) != 0;
+    boolean isSetAside(Job job, ClusterTime now) {
+        setAside = setAside.following(job, now);
+        return setAside.until(job.getUid()).isPresent();
     }
 
-    /** Returns the cluster time before which the job is not tried again, or 0. */
-    long untilMillis(String jobUid) {
-        return Math.max(
-                setAside.untilMillis(jobUid),
-                byJob.containsKey(jobUid) ? byJob.get(jobUid).untilMillis() : 0);
+    /** Returns the time before which the job is not tried again, or zero. */
+    ClusterTime until(String jobUid) {
+        return setAside.until(jobUid)
+                .orElse(ClusterTime.ZERO)
+                .max(byJob.containsKey(jobUid) ? byJob.get(jobUid).until() : ClusterTime.ZERO);
     }
 
     void forget(String jobUid) {

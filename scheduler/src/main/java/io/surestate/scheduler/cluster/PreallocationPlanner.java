@@ -7,7 +7,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.gang.Bisection;
@@ -40,11 +40,16 @@ final class PreallocationPlanner {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<RecurringJob, Long> searchedAt = new LinkedHashMap<>();
-    private long plannedAtInventory;
+
     private int searches;
 
     PreallocationPlanner(UsageTracker tracker) {
         this.tracker = tracker;
+    }
+
+    /** Lets the next plan repeat all searches. */
+    void searchAgain() {
+        searchedAt.clear();
     }
 
     /** Returns whether the last plan postponed some searches. */
@@ -55,11 +60,7 @@ final class PreallocationPlanner {
     /** Returns one result for each expected job. A job keeps its nodes as long as they will be free in time. */
     List<PreallocatedNodes> plan(List<RecurringJob> expected, List<PreallocatedNodes> before, long now) {
         searches = 0;
-        searchedAt
-                .entrySet()
-                .removeIf(last -> plannedAtInventory != tracker.inventoryChangeCount()
-                        || last.getValue() + SEARCH_INTERVAL_MILLIS <= now);
-        plannedAtInventory = tracker.inventoryChangeCount();
+        searchedAt.values().removeIf(last -> last + SEARCH_INTERVAL_MILLIS <= now);
         List<PreallocatedNodes> planned = new ArrayList<>();
         for (RecurringJob job : expected) {
             planned.add(before.stream()
@@ -241,7 +242,7 @@ final class PreallocationPlanner {
     }
 
     private Set<String> nodes(PlacementView view, PendingGang gang, NodeScope scope) {
-        return BackfillPlanner.nodes(scheduler, view, gang, scope);
+        return scheduler.show(view).probe(gang, scope);
     }
 
     /** Returns when the job's time limit ends the allocation, or {@link Long#MAX_VALUE} if it has none. */
@@ -251,9 +252,7 @@ final class PreallocationPlanner {
             return 0;
         }
         return state.job(allocation.getTask().getJobUid())
-                .map(entry -> entry.job().getStatus().getExpiresMillis())
-                .filter(expires -> expires != 0)
-                .map(expires -> expires + state.meta().getWallOffsetMillis())
+                .map(entry -> ClusterTime.expiryOf(entry.job()).timestamp(state))
                 .orElse(Long.MAX_VALUE);
     }
 

@@ -6,6 +6,8 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.job.JobArrivals;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -16,7 +18,6 @@ import io.surestate.scheduler.tenant.TenantTree;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +38,9 @@ final class Preallocator {
 
     private static final int OVERDUE_MAX = 16;
 
+    /** This is there while the last refresh has seen the present inventory. */
+    private static final Key<Void, Boolean> REFRESHED = new Key<>(Dependency.INVENTORY);
+
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final PreallocationPlanner planner;
@@ -46,7 +50,7 @@ final class Preallocator {
     private long refreshedAt;
     private long refreshAt = Long.MAX_VALUE;
     private long refreshedAtRunUpdate;
-    private long refreshedAtInventory;
+
     private List<PreallocatedNodes> published = List.of();
 
     Preallocator(UsageTracker tracker, PendingJobs pending, RecurringJobs recurring) {
@@ -93,13 +97,17 @@ final class Preallocator {
     long dueAt() {
         boolean news = !tenants.isEmpty()
                 && (refreshedAtRunUpdate != recurring.runUpdateCount()
-                        || (!published.isEmpty() && refreshedAtInventory != tracker.inventoryChangeCount()));
+                        || (!published.isEmpty()
+                                && tracker.memory().find(REFRESHED).isEmpty()));
         return news ? Math.min(refreshAt, refreshedAt + REFRESH_MILLIS_MIN) : refreshAt;
     }
 
     void refresh(long now) {
         refreshedAtRunUpdate = recurring.runUpdateCount();
-        refreshedAtInventory = tracker.inventoryChangeCount();
+        if (tracker.memory().find(REFRESHED).isEmpty()) {
+            planner.searchAgain();
+            tracker.memory().put(REFRESHED, true);
+        }
         refreshedAt = now;
         List<RecurringJob> expected = limited(recurring.expected(now));
         List<PreallocatedNodes> next = withoutStarving(planner.plan(expected, published, now), now);
@@ -141,8 +149,9 @@ final class Preallocator {
                 .filter(job -> job.submitted() < overdueBefore)
                 .sorted(Comparator.comparingLong(QueuedJob::submitted))
                 .map(pending::of)
-                .filter(entry -> entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount()
-                        && Optional.ofNullable(entry.requests().lastFailure)
+                .filter(entry -> !entry.requests().wasInfeasible()
+                        && entry.requests()
+                                .lastFailure()
                                 .flatMap(SearchFailure::violation)
                                 .isEmpty())
                 .limit(OVERDUE_MAX)
@@ -170,6 +179,6 @@ final class Preallocator {
     private static PreallocatedNodes yielding(PreallocatedNodes kept, PendingJobs.Entry overdue, boolean wholly) {
         return wholly
                 ? PreallocatedNodes.none(kept.job(), "an overdue job needs the nodes")
-                : kept.yieldingTo(overdue.requests().key.needs());
+                : kept.yieldingTo(overdue.requests().traits.needs());
     }
 }

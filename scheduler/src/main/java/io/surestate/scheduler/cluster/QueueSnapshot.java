@@ -6,6 +6,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
@@ -71,7 +72,7 @@ public record QueueSnapshot(
 
     /** Returns the timestamp at which the snapshot was taken. */
     public long now() {
-        return clusterMillis + state.meta().getWallOffsetMillis();
+        return new ClusterTime(clusterMillis).timestamp(state);
     }
 
     /** Returns a job's expected run time in milliseconds, if it is known. */

@@ -44,11 +44,11 @@ final class ReplacementSearch {
     private final List<Allocation> healthy;
     private final List<Allocation> spares;
 
-    ReplacementSearch(DefaultScheduler scheduler, Phase.Input input, JobEntry entry) {
+    ReplacementSearch(DefaultScheduler scheduler, OpenNodes open, NodeSignals signals, JobEntry entry) {
         this.scheduler = scheduler;
-        this.open = input.open();
+        this.open = open;
         this.tracker = open.tracker();
-        this.signals = input.signals();
+        this.signals = signals;
         this.entry = entry;
         this.job = entry.job();
         List<Allocation> nominated = tracker.state().nominatedFor(job.getUid());

@@ -1,12 +1,16 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.TimeLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
@@ -23,6 +27,7 @@ import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,13 +35,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Offers the nodes of a cluster as the capacity for one pass of the queue, and collects the plan. {@link PassSearch} finds the placements
- * within the {@link PassRestrictions}, and {@link PassReservations} protects the jobs that are blocked. Single use.
+ * on what is open, {@link PassReservations} protects the jobs that find none, and {@link BlockedJobs} spares the searches that would fail.
+ * Single use.
  */
 final class SchedulingPass implements Capacity {
     static final int GANGS_PER_PLAN_MAX = 256;
+    private static final int LOWER_LIMITS_TRIED = 4;
 
     private final PassParts parts;
     private final UsageTracker tracker;
@@ -47,9 +55,9 @@ final class SchedulingPass implements Capacity {
     private final TenantUsage quota;
 
     private final PassReservations reservations;
-    private final PassRestrictions restrictions;
+
     private final PassSearch search;
-    private final SkippedJobs skipped;
+    private final BlockedJobs blocked;
     private final List<PlannedGang> planned = new ArrayList<>();
     private final Set<String> plannedUids = new LinkedHashSet<>();
 
@@ -64,44 +72,36 @@ final class SchedulingPass implements Capacity {
     private boolean backfills;
     private Optional<Job> waitingBorrower = Optional.empty();
 
+    /**
+     * What a pass has done.
+     *
+     * @param endedEarly whether it may have left out some jobs, because its plan must be committed first
+     * @param waitingBorrower the borrower before which it has ended, if it has
+     */
+    record Result(
+            List<PlannedGang> planned,
+            PassReservations reservations,
+            boolean endedEarly,
+            Optional<Job> waitingBorrower) {}
+
     /** @param yields whether the pass ends before a borrower whose minimum run time could delay a guarantee */
-    SchedulingPass(PassParts parts, ReservationCalendar calendar, NodeSignals signals, boolean yields) {
+    SchedulingPass(PassParts parts, OpenNodes windows, NodeSignals signals, boolean yields) {
         this.yields = yields;
         this.parts = parts;
         this.tracker = parts.tracker();
-        this.now = calendar.now();
+        this.now = windows.calendar().now();
         this.shares = parts.pending().fairShare(now);
         this.quota = tracker.usage().overlay();
-        this.reservations = new PassReservations(parts, quota, now);
-        this.restrictions = new PassRestrictions(tracker, calendar, reservations);
-        this.search = new PassSearch(parts, signals, quota, reservations, restrictions);
-        this.skipped = new SkippedJobs(parts, quota, reservations, restrictions, now);
+        this.reservations = new PassReservations(parts, windows, quota);
+        this.blocked = new BlockedJobs(parts, windows, quota, reservations);
+        this.search = new PassSearch(parts, signals, quota, reservations, blocked);
     }
 
-    /** Runs the pass. */
-    List<PlannedGang> run() {
-        parts.budget()
-                .beginPass(
-                        tracker.releaseCount(),
-                        tracker.state().nodes().size(),
-                        parts.pending().classesCreated());
+    Result run() {
+        parts.budget().beginPass(tracker.nodes().size(), parts.pending().classesCreated());
         parts.heads().beginPass();
         parts.pending().queue().pass(now, this, shares);
-        return planned;
-    }
-
-    PassReservations reservations() {
-        return reservations;
-    }
-
-    /** Returns whether the pass ended early, because its plan must be committed first. */
-    boolean isFull() {
-        return full;
-    }
-
-    /** Returns the borrower before which it has ended, if it has. */
-    Optional<Job> waitingBorrower() {
-        return waitingBorrower;
+        return new Result(planned, reservations, full, waitingBorrower);
     }
 
     @Override
@@ -123,7 +123,7 @@ final class SchedulingPass implements Capacity {
     public void beginBackfill() {
         backfills = true;
         parts.pending().classes().stream()
-                .filter(other -> !restrictions.isBlocked(other))
+                .filter(other -> !blocked.isBlocked(other))
                 .forEach(open::add);
     }
 
@@ -132,10 +132,10 @@ final class SchedulingPass implements Capacity {
         if (!(group instanceof LimitedRequest limited)) {
             return JobRange.NONE;
         }
-        RequestClass requests = limited.key.requests();
+        RequestClass requests = limited.requests();
         return !backfills && reservations.isClosed(requests)
                 ? JobRange.ALL
-                : skipped.of(limited, backfills || !reservations.mayReserve(requests));
+                : blocked.skipped(limited, backfills || !reservations.mayReserve(requests));
     }
 
     @Override
@@ -156,7 +156,7 @@ final class SchedulingPass implements Capacity {
         if (!TimeLimits.canBeLowered(spec)) {
             return false;
         }
-        for (long limit : restrictions.lowerLimits(entry.requests(), job, spec)) {
+        for (long limit : lowerLimits(entry.requests(), job, spec)) {
             if (tryPlace(entry, job.withLimit(limit))) {
                 found = found.map(
                         gang -> gang.toBuilder().setTimeLimitMillis(limit).build());
@@ -164,6 +164,23 @@ final class SchedulingPass implements Capacity {
             }
         }
         return false;
+    }
+
+    /** Returns the limits, the longest first, with which the job would end before a reservation that is in its way. */
+    private List<Long> lowerLimits(RequestClass requests, QueuedJob job, JobSpec spec) {
+        OpenNodes nodes = reservations.openTo(requests);
+        return Stream.concat(
+                        nodes.closedTo(requests, job.requested()).stream().map(Window::start),
+                        nodes.reservations().all().stream()
+                                .flatMap(reservation ->
+                                        reservation.start().stream().boxed()))
+                .map(start -> Math.min(start - now, JobLimits.TIME_LIMIT_MILLIS_MAX))
+                .filter(gap -> TimeLimits.canBeLoweredTo(spec, gap))
+                .map(gap -> TimeLimits.within(spec, gap))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .limit(LOWER_LIMITS_TRIED)
+                .toList();
     }
 
     /** Returns whether this pass has placed the job in another of its partitions, or this further one has its submitted jobs already. */
@@ -181,8 +198,7 @@ final class SchedulingPass implements Capacity {
 
     private boolean tryPlace(PendingJobs.Entry entry, QueuedJob job) {
         RequestClass requests = entry.requests();
-        if (entry.limited().isHeldBack(tracker, quota, planned.size(), reservations.limitKey(entry.accounts()))
-                || restrictions.isBlocked(requests, restrictions.of(requests, job))) {
+        if (blocked.isHeldBack(entry.limited()) || blocked.isBlocked(requests, blocked.restrictions(requests, job))) {
             return false;
         }
         full = !planned.isEmpty()
@@ -192,7 +208,7 @@ final class SchedulingPass implements Capacity {
         if (!full && !withinBudget) {
             parts.budget().skipped();
         }
-        found = !full && withinBudget ? search.search(entry, job, now) : Optional.empty();
+        found = !full && withinBudget ? search.search(entry, job) : Optional.empty();
         if (found.isPresent() && yields && isProtectedBorrower(entry)) {
             waitingBorrower = Optional.of(entry.job());
             full = true;
@@ -204,7 +220,7 @@ final class SchedulingPass implements Capacity {
             parts.scheduler().undo();
             found = Optional.empty();
         }
-        if (found.isEmpty() && restrictions.isBlocked(requests)) {
+        if (found.isEmpty() && blocked.isBlocked(requests)) {
             open.remove(requests);
         }
         return found.isPresent();
@@ -213,8 +229,7 @@ final class SchedulingPass implements Capacity {
     private boolean isProtectedBorrower(PendingJobs.Entry entry) {
         Job job = entry.job();
         return tracker.rules().minRunMillis(job) > 0
-                && quota.levelsWithRoom(job.getTenant(), entry.requests().request(tracker))
-                        .isEmpty()
+                && !new GuaranteedQuota(tracker, quota).hasRoomToStart(entry)
                 && tracker.tree().created().stream()
                         .anyMatch(member -> !member.guaranteed().isEmpty());
     }
@@ -244,6 +259,7 @@ final class SchedulingPass implements Capacity {
         quota.add(accounts, taken, 1, 1);
         planned.add(new PlannedGang(job, placement));
         plannedUids.add(placement.getJobUid());
+        tracker.memory().changed(Change.START);
         Optional.of(parts.pending().of(job))
                 .filter(PendingJobs.Entry::alternative)
                 .ifPresent(entry -> moved.merge(entry.job().getSpec().getJobClass(), 1, Integer::sum));
@@ -271,9 +287,9 @@ final class SchedulingPass implements Capacity {
             return Optional.empty();
         }
         RequestClass requests = entry.requests();
-        Optional<SearchFailure> failure = requests.failure(tracker.releaseCount(), restrictions.of(requests, job));
+        Optional<SearchFailure> failure = blocked.failure(requests, blocked.restrictions(requests, job));
         full |= parts.budget().isCommitDue();
-        if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
+        if (full || failure.isEmpty() || blocked.isInfeasible(requests)) {
             return Optional.empty();
         }
         return reservations.reserve(entry, failure.get(), planned, tentative)

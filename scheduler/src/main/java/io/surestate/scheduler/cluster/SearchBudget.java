@@ -1,7 +1,9 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.scheduler.cluster.pending.RequestClass;
+import java.util.LinkedHashSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,8 +35,8 @@ final class SearchBudget {
     private long newestSerialMin;
 
     private boolean exceeded;
-    /** Holds the {@link io.surestate.scheduler.cluster.usage.UsageTracker#releaseCount} at which the present round began. */
-    private long roundStartedAtRelease;
+    /** Holds the classes that have failed since the present round began. */
+    private final Set<RequestClass> round = new LinkedHashSet<>();
 
     private final LongSupplier monotonicNanos;
     private long failedNanos;
@@ -45,11 +47,11 @@ final class SearchBudget {
         this.monotonicNanos = monotonicNanos;
     }
 
-    void beginPass(long releaseCount, int nodes, long classesCreated) {
+    void beginPass(int nodes, long classesCreated) {
         failedNanos = 0;
         firstPlacedAt = OptionalLong.empty();
         if (roundRobinFailures < FAILURES_PER_SHARE_MAX) {
-            roundStartedAtRelease = releaseCount;
+            round.clear();
         }
         headFailures = 0;
         roundRobinFailures = 0;
@@ -91,8 +93,7 @@ final class SearchBudget {
         }
         return requests.wasFeasible()
                 ? headFailures < FAILURES_PER_SHARE_MAX
-                        || (requests.failedAtRelease() < roundStartedAtRelease
-                                && roundRobinFailures < FAILURES_PER_SHARE_MAX)
+                        || (!round.contains(requests) && roundRobinFailures < FAILURES_PER_SHARE_MAX)
                 : unknownFeasibilityFailures < unknownFeasibilityMax || requests.serial >= newestSerialMin;
     }
 
@@ -104,6 +105,7 @@ final class SearchBudget {
 
     /** Counts a failed search. Call it before the class records the failure and its feasibility. */
     void failed(RequestClass requests) {
+        round.add(requests);
         if (!requests.wasFeasible()) {
             unknownFeasibilityFailures++;
         } else if (headFailures < FAILURES_PER_SHARE_MAX) {

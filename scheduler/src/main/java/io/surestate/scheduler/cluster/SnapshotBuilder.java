@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.pending.Feasibility;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -70,7 +71,7 @@ final class SnapshotBuilder {
         if (entry.alternative()) {
             return;
         }
-        boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount()
+        boolean feasible = !Feasibility.isKnownInfeasible(tracker, entry.requests())
                 || entry.job().getSpec().getClassChoicesCount() > 0;
         queuePosition++;
         if (tracker.rules().userFairShare()) {
@@ -96,6 +97,9 @@ final class SnapshotBuilder {
     private QueueSnapshot.Position position(PendingJobs.Entry entry, boolean feasible) {
         Job job = entry.job();
         return new QueueSnapshot.Position(
-                job, queuePosition, feasible ? workAhead : Double.POSITIVE_INFINITY, entry.requests().excluded);
+                job,
+                queuePosition,
+                feasible ? workAhead : Double.POSITIVE_INFINITY,
+                entry.requests().excluded());
     }
 }

@@ -2,15 +2,18 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.claim.ReservedQuota;
+import io.surestate.scheduler.cluster.memory.Change;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.cluster.wait.WaitRecords;
+import io.surestate.scheduler.view.NodeSignals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,24 +21,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The phase that starts queued jobs on free resources, with one {@link SchedulingPass} at a time. It keeps the reservations, and
- * knows when the next pass is due. Not thread-safe.
- */
+/** Starts queued jobs on free resources, with one {@link SchedulingPass} at a time, and keeps what the last one has reserved. Not thread-safe. */
 final class Starts {
-    /** A start frees nothing, but it can be a victim, and moves the reservation. So the blocked jobs are examined again this much later. */
-    private static final long RECHECK_MILLIS = 1_000;
-
     /**
      * Time alone changes who is behind a reservation and who may use it: shares drift, jobs become overdue, predictions
      * expire. So while anything is reserved, a pass runs this often.
      */
     private static final long REORDER_MILLIS = 5_000;
 
+    /** Holds the timestamp until which another pass would have the same result as the last. */
+    private static final Key<Void, Long> NEXT_PASS = new Key<>(Dependency.QUEUE);
+
     private final PassParts parts;
     private final UsageTracker tracker;
     private final CordonedStarts cordoned;
-    private final boolean hasTimers;
+    private final boolean reorders;
 
     private BackfillReservations reservations = BackfillReservations.NONE;
     private Map<String, SearchFailure> headFailures = Collections.emptyMap();
@@ -43,90 +43,54 @@ final class Starts {
     private List<PlannedGang> uncommitted = List.of();
     private Optional<WaitRecords.Searches> searches = Optional.empty();
     private long passes;
-    private boolean changed;
-    private Optional<Job> waitingBorrower = Optional.empty();
-    private long passedAtRelease = -1;
-    private long wakeAt = Long.MAX_VALUE;
-    private long recheckAt = Long.MAX_VALUE;
 
-    /** @param hasTimers whether passes also run while nothing changes, which an estimate does without */
-    Starts(PassParts parts, boolean hasTimers) {
+    /** @param waitingBorrower the borrower before which the pass has ended, if it has */
+    record Result(List<GangPlacement> gangs, Optional<Job> waitingBorrower) {}
+
+    /** @param reorders whether passes also run while nothing changes, which an estimate does without */
+    Starts(PassParts parts, boolean reorders) {
         this.parts = parts;
         this.tracker = parts.tracker();
         this.cordoned = new CordonedStarts(tracker, parts.pending());
-        this.hasTimers = hasTimers;
+        this.reorders = reorders;
     }
 
-    /** Notes that the queued jobs are no longer those of the last pass. */
-    void queueChanged() {
-        changed = true;
-    }
-
-    /** Returns whether the queue has changed, or something was released, since the last pass. */
-    boolean hasNews() {
-        return changed || passedAtRelease != tracker.releaseCount();
-    }
-
-    /** Returns the timestamp at which a pass is due even without news. */
-    long wakeAt() {
-        return Math.min(wakeAt, recheckAt);
-    }
-
-    /** Has the next pass examine the blocked jobs again, if that is due after a start. */
-    void recheckIfDue(long timestamp) {
-        if (recheckAt <= timestamp) {
-            recheckAll();
-        }
-    }
-
-    void recheckAll() {
-        recheckAt = Long.MAX_VALUE;
-        tracker.released();
+    /** Returns the timestamp at which the next pass is due, or empty if anything has changed since the last. */
+    Optional<Long> nextPass() {
+        return tracker.memory().find(NEXT_PASS);
     }
 
     /** Notes that the ledger has decided on a plan of any phase. */
-    void committed(long timestamp) {
-        changed = true;
+    void committed() {
         uncommitted = List.of();
-        if (hasTimers && parts.pending().size() > 0) {
-            recheckAt = Math.min(recheckAt, timestamp + RECHECK_MILLIS);
-        }
     }
 
-    List<GangPlacement> start(Phase.Input input) {
-        return start(input, false);
-    }
-
-    /** Works like {@link #start}, but ends before a borrower with a minimum run time, whose nodes no guarantee could reclaim at once. */
-    List<GangPlacement> startUntilProtectedBorrower(Phase.Input input) {
-        return start(input, true);
-    }
-
-    /** Returns the borrower before which the last pass has ended, if it has. */
-    Optional<Job> waitingBorrower() {
-        return waitingBorrower;
-    }
-
-    private List<GangPlacement> start(Phase.Input input, boolean yields) {
-        SchedulingPass pass = new SchedulingPass(parts, input.calendar(), input.signals(), yields);
-        uncommitted = pass.run();
-        waitingBorrower = pass.waitingBorrower();
+    /**
+     * Runs a pass.
+     *
+     * @param yields whether it ends before a borrower with a minimum run time, whose nodes no guarantee could reclaim at once
+     */
+    Result pass(long now, NodeSignals signals, boolean yields) {
+        List<OpenNodes.Kept> before = openNodes(now).kept();
+        SchedulingPass.Result pass = new SchedulingPass(parts, OpenNodes.at(tracker, now), signals, yields).run();
+        uncommitted = pass.planned();
         passes++;
         searches = Optional.empty();
-        PassReservations reserved = pass.reservations();
-        record(reserved, pass.isFull());
+        record(pass.reservations(), pass.endedEarly());
+        if (!openNodes(now).kept().equals(before)) {
+            tracker.memory().changed(Change.RESERVATION);
+        }
         if (!uncommitted.isEmpty()) {
             parts.heads().adopt(reservations);
+            return new Result(parts.pending().dequeue(uncommitted), pass.waitingBorrower());
         }
-        changed = parts.budget().exceeded();
-        passedAtRelease = tracker.releaseCount();
-        wakeAt = parts.heads().wakeAt();
-        if (hasTimers && !reserved.isEmpty() && parts.pending().size() > 1) {
-            wakeAt = Math.min(wakeAt, input.calendar().now() + REORDER_MILLIS);
-        }
-        return uncommitted.isEmpty() && waitingBorrower.isEmpty()
-                ? cordoned.place(openNodes(input.calendar()), input.signals())
-                : parts.pending().dequeue(uncommitted);
+        boolean drifts =
+                reorders && !pass.reservations().isEmpty() && parts.pending().size() > 1;
+        long next = Math.min(parts.heads().wakeAt(), drifts ? now + REORDER_MILLIS : Long.MAX_VALUE);
+        tracker.memory().put(NEXT_PASS, parts.budget().exceeded() ? now : next);
+        return new Result(
+                pass.waitingBorrower().isEmpty() ? cordoned.place(openNodes(now), signals) : List.of(),
+                pass.waitingBorrower());
     }
 
     /** @param early whether the pass may have ended before some heads, whose reservations then stay */
@@ -161,8 +125,8 @@ final class Starts {
     }
 
     /** Returns what the windows and the reservations of the last pass leave to others. */
-    OpenNodes openNodes(ReservationCalendar calendar) {
-        return new OpenNodes(tracker, calendar, reservations, reservedQuota, List.of());
+    OpenNodes openNodes(long now) {
+        return new OpenNodes(tracker, tracker.calendar(now), reservations, reservedQuota, List.of());
     }
 
     /** Continues with the reservations of another queue. */

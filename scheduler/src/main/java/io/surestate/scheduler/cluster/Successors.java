@@ -24,18 +24,19 @@ import java.util.Optional;
 final class Successors {
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
+    private final DefaultScheduler scheduler;
 
     Successors(UsageTracker tracker, PendingJobs pending) {
         this.tracker = tracker;
         this.pending = pending;
+        this.scheduler = tracker.probing();
     }
 
     /** Returns the nomination of at most one replica, and removes that replica from the queue. */
-    List<GangPlacement> nominate(Phase.Input input) {
+    List<GangPlacement> nominate(OpenNodes open) {
         for (Service service : ReadyReplicas.services(tracker.state()).values()) {
-            Optional<GangPlacement> gang = successor(service)
-                    .flatMap(entry -> JobFailure.attribute(entry.job(), () -> place(entry, input.open())));
+            Optional<GangPlacement> gang =
+                    successor(service).flatMap(entry -> JobFailure.attribute(entry.job(), () -> place(entry, open)));
             if (gang.isPresent()) {
                 pending.remove(gang.get().getJobUid());
                 return List.of(gang.get());

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,13 +10,13 @@ import java.util.TreeSet;
 
 /** Keeps at most one timer for each job, earliest first. Not thread-safe. */
 final class Timers {
-    private record Timer(long time, String uid) {}
+    private record Timer(ClusterTime time, String uid) {}
 
     private final TreeSet<Timer> byTime =
-            new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::uid));
+            new TreeSet<>(Comparator.comparing(Timer::time).thenComparing(Timer::uid));
     private final Map<String, Timer> byUid = new LinkedHashMap<>();
 
-    void set(String uid, long time) {
+    void set(String uid, ClusterTime time) {
         clear(uid);
         Timer timer = new Timer(time, uid);
         byUid.put(uid, timer);
@@ -26,19 +27,17 @@ final class Timers {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }
 
-    boolean has(String uid) {
-        return byUid.containsKey(uid);
-    }
+    boolean has(String uid) { return byUid.containsKey(uid); }
 
-    /** Returns the earliest time, or {@link Long#MAX_VALUE} if there is none. */
-    long earliest() {
-        return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().time();
+/** Returns the earliest time, or {@link ClusterTime#NEVER} if there is none. */
+    ClusterTime earliest() {
+        return byTime.isEmpty() ? ClusterTime.NEVER : byTime.first().time();
     }
 
     /** Removes the timers that are due and returns their jobs. */
-    List<String> takeDue(long now) {
+    List<String> takeDue(ClusterTime now) {
         List<String> due = byTime.stream()
-                .takeWhile(timer -> timer.time() <= now)
+                .takeWhile(timer -> !timer.time().isAfter(now))
                 .map(Timer::uid)
                 .toList();
         due.forEach(this::clear);

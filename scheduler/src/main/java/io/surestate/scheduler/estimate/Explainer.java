@@ -21,7 +21,9 @@ import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
@@ -29,7 +31,6 @@ import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
 import io.surestate.scheduler.cluster.reason.RestartReason;
-import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FileSystems;
 import io.surestate.scheduler.cluster.usage.ImexShortage;
@@ -37,7 +38,6 @@ import io.surestate.scheduler.filter.BackfillFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.filter.TrustedFilter;
-import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.ledger.NodeEligibility;
@@ -171,8 +171,7 @@ public final class Explainer {
         }
         List<OptionalLong> times = new ArrayList<>(ends(dependencies));
         times.add(OptionalLong.of(job.getSpec().getNotBeforeMillis()));
-        times.add(OptionalLong.of(
-                status.getNotBeforeMillis() + snapshot.state().meta().getWallOffsetMillis()));
+        times.add(OptionalLong.of(new ClusterTime(status.getNotBeforeMillis()).timestamp(snapshot.state())));
         boolean unknown = status.hasNeverSatisfied()
                 || status.getThrottled()
                 || (job.getSpec().getDependencies().getAny() && !dependencies.isEmpty());
@@ -231,17 +230,15 @@ public final class Explainer {
         BackfillReservations ahead = trials.queue()
                 .reservationsConcerning(job)
                 .binding(job, JobFacts.limit(job), snapshot.predict(job).orElse(JobFacts.limit(job)), snapshot.now());
-        List<Window> closed = Calendars.of(snapshot.state(), snapshot.now())
-                .with(snapshot.preallocated())
-                .closedTo(
-                        new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()),
-                        JobFacts.limit(job),
-                        JobFacts.needs(job.getSpec()));
+        List<Window> closed =
+                trials.openNodes().closedTo(job.getTenant(), JobFacts.limit(job), JobFacts.needs(job.getSpec()));
         List<NodeFilter> filters = new ArrayList<>(
                 NodeFilters.ofJob(closed, trials.queue().waits().excluded(job.getUid()), ahead.filtersFor(job)));
         new FileSystems(snapshot.state()).filterFor(job).ifActive().ifPresent(filters::add);
         ChannelFilters.forStart(snapshot.state(), job).ifActive().ifPresent(filters::add);
-        new ImexShortage(snapshot.state()).filterFor(snapshot.state(), job).ifPresent(filters::add);
+        new ImexShortage(snapshot.state(), new Memory())
+                .filterFor(snapshot.state(), job)
+                .ifPresent(filters::add);
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));
         if (starts) {
@@ -376,7 +373,8 @@ public final class Explainer {
                 .filter(window -> window.end() == start.time())
                 .map(window -> "the end of " + window.describe());
         Stream<String> jobs = start.after().stream().map(end -> describe(end));
-        Stream<String> domainWait = Stream.of(DomainWait.of(snapshot.state(), job, snapshot.clusterMillis()))
+        Stream<String> domainWait = Stream.of(
+                        DomainWait.of(snapshot.state(), job, new ClusterTime(snapshot.clusterMillis())))
                 .filter(wait -> wait.endTimestamp() == start.time())
                 .map(wait -> "the end of its domainWait");
         Stream<String> protection = preemptsAt.stream()

@@ -14,6 +14,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.estimate.ExpectedStarts.End;
 import io.surestate.scheduler.estimate.ExpectedStarts.Start;
@@ -74,7 +75,7 @@ final class StartEstimates {
     StartEstimates(QueueSnapshot snapshot, ExpectedStarts extrapolated) {
         this.extrapolated = extrapolated;
         this.snapshot = snapshot;
-        this.offset = snapshot.state().meta().getWallOffsetMillis();
+        this.offset = ClusterTime.ZERO.timestamp(snapshot.state());
         this.cluster = VirtualCluster.of(snapshot.state());
         cluster.advance(snapshot.clusterMillis());
         this.queue = withFirstJobs(snapshot);
@@ -169,7 +170,7 @@ final class StartEstimates {
         if (predicted.isPresent() && started + predicted.getAsLong() > now) {
             return OptionalLong.of(started + predicted.getAsLong());
         }
-        long limit = status.getExpiresMillis() + snapshot.state().meta().getWallOffsetMillis();
+        long limit = new ClusterTime(status.getExpiresMillis()).timestamp(snapshot.state());
         return OptionalLong.of(status.getExpiresMillis() != 0 ? Math.max(now, limit) : now + (now - started));
     }
 

@@ -8,6 +8,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -111,7 +112,13 @@ public final class StartTrials {
         if (tracker.state() != snapshot.state()) {
             tracker.follow(snapshot.state(), snapshot.now());
         }
+        tracker.setPreallocated(snapshot.preallocated());
         return tracker;
+    }
+
+    /** Returns what the windows leave open. */
+    OpenNodes openNodes() {
+        return OpenNodes.at(tracker(), snapshot.now());
     }
 
     /** Returns why a job that does not fit makes no room by preemption, if it might be expected to. */
@@ -120,7 +127,7 @@ public final class StartTrials {
                 && !new ClassRules(snapshot.state()).preempts(job)) {
             return Optional.empty();
         }
-        tracker().setPreallocated(snapshot.preallocated());
+        tracker();
         return obstacles.of(job, snapshot.now());
     }
 

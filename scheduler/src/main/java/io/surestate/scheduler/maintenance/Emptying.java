@@ -1,6 +1,7 @@
 package io.surestate.scheduler.maintenance;
 
 import io.surestate.api.v1.Cordon;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.usage.LastEnds;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -77,8 +78,8 @@ record Emptying(Moment at, Occupancy occupancy, long drainFrom) {
         if (held.stream().anyMatch(one -> one.exit() == Occupancy.Exit.REPLACEMENT)) {
             return drain.build();
         }
-        long wanted = Math.max(at.now(), Math.min(drainFrom, occupancy.emptyBy()))
-                - at.state().meta().getWallOffsetMillis();
+        long wanted = ClusterTime.at(Math.max(at.now(), Math.min(drainFrom, occupancy.emptyBy())), at.state())
+                .millis();
         long present = node.node().getStatus().getCordon().getDeadlineMillis();
         return drain.setDeadlineMillis(present != 0 && present <= wanted + PRECISION_MILLIS ? present : wanted)
                 .build();

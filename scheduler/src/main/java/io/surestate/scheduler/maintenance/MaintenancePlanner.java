@@ -8,6 +8,7 @@ import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.MaintenanceStatus;
 import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class MaintenancePlanner {
 
     /** Returns a command for each maintenance that has something to do at this cluster time. */
     public static List<AdvanceMaintenance> plan(ClusterState state, long clusterMillis) {
-        long now = clusterMillis + state.meta().getWallOffsetMillis();
+        long now = new ClusterTime(clusterMillis).timestamp(state);
         return ResourceKinds.MAINTENANCE.in(state).values().stream()
                 .filter(maintenance -> !Maintenances.isFinished(maintenance))
                 .flatMap(maintenance -> new MaintenancePlanner(new Moment(state, maintenance, now)).step().stream())

@@ -3,6 +3,7 @@ package io.surestate.scheduler.maintenance;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatchOrBuilder;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collections;
@@ -16,7 +17,7 @@ import java.util.Optional;
  */
 record Moment(ClusterState state, Maintenance maintenance, long now) {
     long clusterMillis() {
-        return now - state.meta().getWallOffsetMillis();
+        return ClusterTime.at(now, state).millis();
     }
 
     /** Returns a node of the maintenance, unless it is skipped or has been removed. */

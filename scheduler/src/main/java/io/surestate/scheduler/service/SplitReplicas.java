@@ -11,6 +11,7 @@ import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.summary.JobPlacements;
@@ -74,10 +75,9 @@ final class SplitReplicas {
     /** Returns whether a replica like this one fits on the fewest domains now, and takes nothing that is reserved for others. */
     boolean hasRoom(ClusterState state, Job replica, BackfillReservations backfill, long nowMillis) {
         return rooms.computeIfAbsent(replica.getUid(), first -> {
-            long now = nowMillis + state.meta().getWallOffsetMillis();
+            long now = new ClusterTime(nowMillis).timestamp(state);
             tracker.follow(state, now);
-            List<Window> closed =
-                    tracker.calendar(now).closedTo(tracker.tree().path(replica.getTenant()), JobFacts.limit(replica));
+            List<Window> closed = OpenNodes.at(tracker, now).closedTo(replica.getTenant(), JobFacts.limit(replica));
             PendingGang gang = tracker.fewestDomains()
                     .limit(Claimant.migrating(tracker, replica).gang(), 1);
             scheduler.show(PlacementViews.of(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,6 +37,7 @@ public final class JobPlacements {
     private static final int PATHS_MAX = 4;
 
     private final FewestDomains fewest = new FewestDomains();
+    private OptionalLong shownInventory = OptionalLong.empty();
 
     /** Returns nothing unless one of the tasks is in a domain. */
     public Optional<JobPlacement> of(ClusterState state, Job job, List<Task> tasks) {
@@ -134,9 +136,13 @@ public final class JobPlacements {
         }
         PendingGang gang = new PendingGang(
                 job.getUid(), 1, 1, state.accelerators().alternatives(present.build()), List.of(), true);
-        long inventory = inventoryHash(state);
+        OptionalLong inventory = OptionalLong.of(inventoryHash(state));
         synchronized (fewest) {
-            return fewest.in(state, inventory).limit(gang, 1).domainsMax();
+            if (!inventory.equals(shownInventory)) {
+                fewest.show(state);
+                shownInventory = inventory;
+            }
+            return fewest.limit(gang, 1).domainsMax();
         }
     }
 

@@ -14,6 +14,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.Calendars;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
@@ -201,7 +202,7 @@ public final class BuiltinPlacer {
         if (state.policy().reservations().isEmpty()) {
             return List.of();
         }
-        return Calendars.of(state, clusterMillis + state.meta().getWallOffsetMillis())
+        return Calendars.of(state, new ClusterTime(clusterMillis).timestamp(state))
                 .closedTo(new TenantTree(state.policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
     }
 }

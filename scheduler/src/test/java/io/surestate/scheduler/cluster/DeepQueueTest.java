@@ -12,6 +12,7 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Quota;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.jobclass.ClassAdmission;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -111,7 +112,7 @@ class DeepQueueTest {
                     "per_user {running_jobs: 3 amounts {devices {name: 'gpu' amount: 6}}} total {amounts {devices {name: 'gpu' amount: 10}}}");
         }
         TestCluster offering = new TestCluster(
-                VirtualCluster.of(skipping.state()), ClusterQueue.offeringEveryJob(new SplittableRandom(1)));
+                VirtualCluster.of(skipping.state()), new ClusterQueue(new SplittableRandom(1)).withMemory(Memory::off));
         for (int minute = 0; minute < 40; minute++) {
             for (int i = 0; i < 3; i++) {
                 long limit = (2 + random.nextInt(30)) * MINUTE;

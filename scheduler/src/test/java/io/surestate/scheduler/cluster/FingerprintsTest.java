@@ -13,7 +13,7 @@ class FingerprintsTest {
         Set<Long> seen = new HashSet<>();
         for (int one = 0; one < 300; one++) {
             for (int other = 0; other < one; other++) {
-                seen.add(Fingerprints.of(new Reserved(Set.of("n" + one, "n" + other), Set.of())));
+                seen.add(Fingerprints.of(1, new Reserved(Set.of("n" + one, "n" + other), Set.of())));
             }
         }
         assertThat(seen).hasSize(300 * 299 / 2).doesNotContain(0L);

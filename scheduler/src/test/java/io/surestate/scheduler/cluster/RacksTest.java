@@ -24,6 +24,7 @@ import io.surestate.log.v1.SetRules;
 import io.surestate.log.v1.SuspectNode;
 import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.scheduler.autoscale.ExpectedDemand;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.virtual.BuiltinPlacer;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -297,7 +298,7 @@ class RacksTest extends RackFixture {
                 "t", tenant -> tenant.setPreemptLowerPriority(true).setGuaranteed(TestCluster.devices("gpu", 32)));
         cluster.tenant("u", tenant -> tenant.setMax(TestCluster.devices("gpu", 64)));
         TestCluster offering = new TestCluster(
-                VirtualCluster.of(cluster.state()), ClusterQueue.offeringEveryJob(new SplittableRandom(1)));
+                VirtualCluster.of(cluster.state()), new ClusterQueue(new SplittableRandom(1)).withMemory(Memory::off));
         for (int number = 0; number < 40; number++) {
             Job.Builder job = randomJob("j" + number, random);
             long run = random.nextLong(10_000, 2 * MINUTE);

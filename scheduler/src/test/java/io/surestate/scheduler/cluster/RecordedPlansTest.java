@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.scheduler.cluster.memory.Memory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,8 @@ class RecordedPlansTest {
     @Tag("scheduling")
     void aQueueThatRepeatsEverySearchMakesTheSamePlans(@ForAll long seed) {
         assertThat(new BusyRacks(seed, new ClusterQueue(new SplittableRandom(1))).play().plans)
-                .isEqualTo(new BusyRacks(seed, ClusterQueue.offeringEveryJob(new SplittableRandom(1))).play().plans);
+                .isEqualTo(new BusyRacks(seed, new ClusterQueue(new SplittableRandom(1)).withMemory(Memory::off))
+                        .play()
+                        .plans);
     }
 }

@@ -13,7 +13,6 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -112,14 +111,12 @@ class FutureViewsTest {
                     .withDomainsMax(topology.getSliceTasks() > 0 ? 0 : random.nextInt(2));
             assertThat(views.fewestEnds(gang, ends))
                     .isEqualTo(IntStream.rangeClosed(0, 9)
-                            .filter(count -> !BackfillPlanner.nodes(
-                                            DefaultScheduler.probing(),
-                                            views.after(ends.stream()
-                                                    .limit(count)
-                                                    .flatMap(end -> end.get().stream())
-                                                    .toList()),
-                                            gang,
-                                            NodeScope.ALL)
+                            .filter(count -> !DefaultScheduler.probing()
+                                    .show(views.after(ends.stream()
+                                            .limit(count)
+                                            .flatMap(end -> end.get().stream())
+                                            .toList()))
+                                    .probe(gang, NodeScope.ALL)
                                     .isEmpty())
                             .findFirst()
                             .orElse(10));

@@ -3,7 +3,6 @@ package io.surestate.scheduler.cluster.backfill;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Countable;
-import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
@@ -11,14 +10,14 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
-import io.surestate.scheduler.cluster.pending.RequestClass;
-import io.surestate.scheduler.cluster.usage.EmptyCluster;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.gang.Bisection;
 import io.surestate.scheduler.tenant.QuotaAccounts;
-import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
@@ -26,7 +25,6 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,20 +42,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes that a blocked job will get, and when. Not thread-safe. */
-public final class BackfillPlanner {
+final class BackfillPlanner {
     /** One search looks past at most this many advance reservations. */
     private static final int WINDOWS_MAX = 8;
 
+    private static final Key<Void, TenantUsage> STAYING = new Key<>(Dependency.SERVICES);
+
     private final UsageTracker tracker;
-    private final Future byLimits = new Future(false);
-    private final Future byPredictions = new Future(true);
-    private final DefaultScheduler openEnded = DefaultScheduler.probing();
-    private final EmptyCluster empty;
-    private final DefaultScheduler usable = DefaultScheduler.probing();
-    private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
-    private long usableShownAtInventory = -1;
-    private long stayingAtRelease = -1;
-    private TenantUsage staying = new TenantUsage(new TenantTree(List.of()));
+    private final Future byLimits;
+    private final Future byPredictions;
+    private final DefaultScheduler openEnded;
+
+    private final DefaultScheduler reservedOnly;
 
     /** Allocations that end by a timestamp. */
     static final class End implements Supplier<List<Allocation>> {
@@ -86,11 +82,12 @@ public final class BackfillPlanner {
 
     /** Keeps the views and rows of one kind of reservation. The two kinds rank nodes differently, and would evict each other's rows. */
     private static final class Future {
-        final DefaultScheduler scheduler = DefaultScheduler.probing();
+        final DefaultScheduler scheduler;
         private final boolean tentative;
         private Optional<FutureViews> last = Optional.empty();
 
-        Future(boolean tentative) {
+        Future(DefaultScheduler scheduler, boolean tentative) {
+            this.scheduler = scheduler;
             this.tentative = tentative;
         }
 
@@ -103,79 +100,12 @@ public final class BackfillPlanner {
         }
     }
 
-    public BackfillPlanner(UsageTracker tracker) {
+    BackfillPlanner(UsageTracker tracker) {
         this.tracker = tracker;
-        this.empty = new EmptyCluster(tracker);
-    }
-
-    /** Returns whether the job would fit if all registered nodes were empty and ready. */
-    public boolean probeEmptyCluster(PendingJobs.Entry job) {
-        return empty.probe(
-                job.gangOnAnyDomains(tracker).smallest().ignoringFileSystems().ignoringChannel());
-    }
-
-    /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
-    public boolean probeSchedulableNodes(PendingJobs.Entry job) {
-        ClusterState state = tracker.state();
-        return empty.probe(
-                job.gangOnAnyDomains(tracker).smallest(),
-                NodeScope.ALL.filter(
-                        name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
-    }
-
-    /** Returns whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
-    public boolean probeUsableHardware(PendingJobs.Entry job) {
-        RequestClass requests = job.requests();
-        if (usableShownAtInventory != tracker.inventoryChangeCount()) {
-            usableShownAtInventory = tracker.inventoryChangeCount();
-            usable.show(PlacementViews.usable(tracker.state()));
-        }
-        if (requests.usableCheckedAtInventory != tracker.inventoryChangeCount()) {
-            requests.usableCheckedAtInventory = tracker.inventoryChangeCount();
-            requests.fitsUsable = !usable.probe(job.gangOnAnyDomains(tracker).smallest(), NodeScope.ALL)
-                    .isEmpty();
-        }
-        return requests.fitsUsable;
-    }
-
-    /** Returns whether only its named IMEX channel keeps the job from fitting the nodes in service, even if they were empty. */
-    public boolean isTooLargeForChannel(PendingJobs.Entry job) {
-        return !probeUsableHardware(job)
-                && !usable.probe(job.gangOnAnyDomains(tracker).smallest().ignoringChannel(), NodeScope.ALL)
-                        .isEmpty();
-    }
-
-    /** Returns whether the job would fit if the nodes in service outside these windows were empty. */
-    public boolean probeOutside(PendingJobs.Entry job, List<Window> closed) {
-        return probeUsableHardware(job)
-                && (closed.isEmpty()
-                        || !usable.probe(job.gangOnAnyDomains(tracker).smallest(), NodeScope.outside(closed))
-                                .isEmpty());
-    }
-
-    /**
-     * Excludes the job's suspect nodes, unless it would not fit on the other nodes even after their jobs have ended.
-     */
-    public void excludeSuspects(PendingJobs.Entry job, long now) {
-        RequestClass requests = job.requests();
-        Set<String> suspects = requests.key.suspects();
-        if (suspects.isEmpty() || requests.excludedAtInventory == tracker.inventoryChangeCount()) {
-            return;
-        }
-        ClusterState state = tracker.state();
-        Set<String> others = nodes(
-                openEnded,
-                PlacementViews.emptied(state, state.consumables().capacity()),
-                job.gangOnAnyDomains(tracker)
-                        .smallest()
-                        .avoiding(AvoidedNodes.NONE
-                                .excludingOnly(suspects)
-                                .withOversized(requests.oversized(tracker))
-                                .withFiles(tracker.fileSystems().filterFor(job.job()))
-                                .withChannel(requests.key.channel())),
-                NodeScope.outside(closedTo(job, now)));
-        requests.excludedAtInventory = tracker.inventoryChangeCount();
-        requests.excluded = others.isEmpty() ? Set.of() : suspects;
+        this.byLimits = new Future(tracker.probing(), false);
+        this.byPredictions = new Future(tracker.probing(), true);
+        this.openEnded = tracker.probing();
+        this.reservedOnly = tracker.probing();
     }
 
     /**
@@ -210,16 +140,7 @@ public final class BackfillPlanner {
     }
 
     List<Window> closedTo(PendingJobs.Entry job, long start) {
-        return tracker.calendar(start)
-                .closedTo(
-                        tracker.tree().path(job.job().getTenant()),
-                        JobFacts.limit(job.job()),
-                        job.requests().key.needs());
-    }
-
-    /** Returns when a further window is next closed to the job, or {@link Long#MAX_VALUE}. */
-    long nextClosing(PendingJobs.Entry job, long now) {
-        return tracker.calendar(now).nextClosing(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
+        return OpenNodes.at(tracker, start).closedTo(job.requests(), JobFacts.limit(job.job()));
     }
 
     private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
@@ -242,7 +163,8 @@ public final class BackfillPlanner {
                     && tracker.state().domains().isEmpty());
             return views.after(ended);
         };
-        IntFunction<Set<String>> nodesAfter = count -> nodes(scheduler, viewAfter.apply(count), gang, scope);
+        IntFunction<Set<String>> nodesAfter =
+                count -> scheduler.show(viewAfter.apply(count)).probe(gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
@@ -270,26 +192,20 @@ public final class BackfillPlanner {
         PendingGang gang = job.gang(tracker).smallest();
         NodeScope scope = NodeScope.outside(closedTo(job, now));
         Set<String> names = clusterWide(job);
-        Set<String> nodes = nodes(
-                openEnded, PlacementViews.emptied(state, state.consumables().free()), gang, scope);
-        boolean possible = !nodes.isEmpty()
-                || (!names.isEmpty()
-                        && !nodes(
-                                        openEnded,
-                                        PlacementViews.emptied(
-                                                state, state.consumables().capacity()),
-                                        gang,
-                                        scope)
-                                .isEmpty());
-        names.addAll(scarce(
-                openEnded,
-                () -> PlacementViews.emptied(state, state.consumables().free()),
-                gang,
-                scope));
-        return possible
-                ? Optional.of(
-                        new BackfillReservation(job.job(), new Reserved(nodes, names), OptionalLong.empty(), false))
-                : Optional.empty();
+        PlacementView emptied =
+                PlacementViews.emptied(state, state.consumables().free());
+        Set<String> nodes = openEnded.show(emptied).probe(gang, scope);
+        if (nodes.isEmpty()
+                && (names.isEmpty()
+                        || openEnded
+                                .show(PlacementViews.emptied(
+                                        state, state.consumables().capacity()))
+                                .probe(gang, scope)
+                                .isEmpty())) {
+            return Optional.empty();
+        }
+        names.addAll(scarce(openEnded, () -> emptied, gang, scope));
+        return Optional.of(new BackfillReservation(job.job(), new Reserved(nodes, names), OptionalLong.empty(), false));
     }
 
     /**
@@ -297,24 +213,14 @@ public final class BackfillPlanner {
      * them, or they would never drain.
      */
     boolean probeReservedNodes(BackfillReservation reservation, PendingJobs.Entry job, long now) {
-        Set<String> nodes = reservation.reserved().nodes();
-        return reservation.start().isEmpty()
-                && !nodes.isEmpty()
-                && isClear(reservation, closedTo(job, now))
-                && reservation
-                        .reserved()
-                        .consumables()
-                        .containsAll(scarce(
-                                reservedOnly,
-                                () -> PlacementViews.emptied(tracker.state(), nodes),
-                                job.gang(tracker).smallest(),
-                                NodeScope.ALL))
-                && !nodes(
-                                reservedOnly,
-                                PlacementViews.emptied(tracker.state(), nodes),
-                                job.gang(tracker).smallest(),
-                                NodeScope.ALL)
-                        .isEmpty();
+        Reserved reserved = reservation.reserved();
+        if (reserved.nodes().isEmpty() || !isClear(reservation, closedTo(job, now))) {
+            return false;
+        }
+        PlacementView emptied = PlacementViews.emptied(tracker.state(), reserved.nodes());
+        PendingGang gang = job.gang(tracker).smallest();
+        return reserved.consumables().containsAll(scarce(reservedOnly, () -> emptied, gang, NodeScope.ALL))
+                && !reservedOnly.show(emptied).probe(gang, NodeScope.ALL).isEmpty();
     }
 
     /** Returns whether the tenant's quota suffices once all allocations that will ever end have ended. */
@@ -328,9 +234,8 @@ public final class BackfillPlanner {
     }
 
     private TenantUsage staying() {
-        if (stayingAtRelease != tracker.releaseCount()) {
-            stayingAtRelease = tracker.releaseCount();
-            staying = new TenantUsage(tracker.tree());
+        return tracker.memory().get(STAYING, () -> {
+            TenantUsage staying = new TenantUsage(tracker.tree());
             ClusterState state = tracker.state();
             tracker.allocations()
                     .filter(allocation -> !PlacementViews.ends(state, allocation))
@@ -341,13 +246,8 @@ public final class BackfillPlanner {
                             tracker.held(List.of(allocation)),
                             1,
                             0));
-        }
-        return staying;
-    }
-
-    public static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
-        scheduler.show(view);
-        return scheduler.probe(gang, scope);
+            return staying;
+        });
     }
 
     /**

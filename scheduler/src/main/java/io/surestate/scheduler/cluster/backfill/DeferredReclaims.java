@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster.backfill;
 
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
+import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import java.util.LinkedHashMap;
@@ -26,7 +28,7 @@ public final class DeferredReclaims {
     public void found(String uid, Optional<BackfillReservation> reclaim) {
         BackfillReservation before = reclaim.isPresent() ? byUid.put(uid, reclaim.get()) : byUid.remove(uid);
         if (!reclaim.equals(Optional.ofNullable(before))) {
-            tracker.released();
+            tracker.memory().changed(Change.DEFERRED_RECLAIM);
         }
     }
 
@@ -38,10 +40,7 @@ public final class DeferredReclaims {
     Optional<BackfillReservation> of(PendingJobs.Entry entry, long now) {
         return Optional.ofNullable(byUid.get(entry.job().getUid()))
                 .filter(one -> one.job().equals(entry.job()) && now < expiry(one))
-                .filter(any -> !tracker.usage()
-                        .levelsWithRoom(
-                                entry.job().getTenant(), entry.requests().request(tracker))
-                        .isEmpty());
+                .filter(any -> new GuaranteedQuota(tracker).hasRoomToStart(entry));
     }
 
     static long expiry(BackfillReservation reclaim) {

@@ -4,10 +4,17 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Job;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Change;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
+import io.surestate.scheduler.cluster.memory.Memory;
+import io.surestate.scheduler.cluster.pending.Feasibility;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
 import io.surestate.scheduler.cluster.pending.RequestClass;
@@ -15,12 +22,10 @@ import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides which blocked jobs get the backfill reservations. A job whose start follows from time limits gets it at once,
@@ -39,43 +44,49 @@ public final class HeadReservations {
     /** A pass makes at most this many reservations, and searches in at most twice as many sets of nodes. */
     public static final int PARTS_MAX = 64;
 
+    private static final Key<Request, Found> RESERVATION = new Key<>(Dependency.STARTS);
+    private static final Key<Timed, Boolean> NO_START_TIME = new Key<>(Dependency.RELEASES);
+    private static final Key<Outside, Boolean> NEVER_FITS = new Key<>(Dependency.SERVICES);
+    private static final Key<RequestClass, Boolean> NEVER_HAS_QUOTA = new Key<>(Dependency.SERVICES);
+
     /**
-     * A reservation that an earlier pass has made.
+     * The job that had the last reservation of a part.
      *
-     * @param nodes those that its job could ever use
-     * @param draining the open-ended reservation that it is or contains
-     * @param validUntil the first predicted end on which it relies, or the time from which a further window is closed to its job
-     * @param wakeAt when a pass is due, because an end on which it relies should have come
+     * @param nodes those that it could ever use
+     * @param draining the open-ended reservation that it keeps
      */
-    private record Held(
-            BackfillReservation reservation,
-            BitSet nodes,
-            Optional<BackfillReservation> draining,
-            long atRelease,
-            boolean tentative,
-            long validUntil,
-            long wakeAt) {}
+    private record Holder(Job job, BitSet nodes, Optional<BackfillReservation> draining) {}
+
+    private record Request(String uid, RequestClass requests, boolean tentative) {}
+
+    /** @param validUntil the first predicted end on which it relies, or the time from which a further window is closed to its job */
+    private record Found(BackfillReservation reservation, long validUntil) {}
+
+    /** @param limit is the jobs' time limit if there are windows, and otherwise 0 */
+    private record Timed(RequestClass requests, long limit) {}
+
+    private record Outside(RequestClass requests, List<String> windows) {}
 
     private record Searches(BitSet nodes, boolean old) {}
 
     private final UsageTracker tracker;
+    private final Memory memory;
+    private final Feasibility feasibility;
     private final BackfillPlanner planner;
     private final RunningEnds running;
     private final DeferredReclaims reclaims;
-    /** Holds the last reservation of each part. */
-    private final List<Held> held = new ArrayList<>();
+    private final List<Holder> holders = new ArrayList<>();
 
     /** Counts the searches of this pass. */
     private final Map<Searches, Integer> searches = new LinkedHashMap<>();
 
-    /** Holds the first predicted end on which the last timed reservation relies. */
-    private long timedValidUntil = Long.MAX_VALUE;
-
     private long wakeAt;
 
-    public HeadReservations(UsageTracker tracker, BackfillPlanner planner, RunningEnds running) {
+    public HeadReservations(UsageTracker tracker, Feasibility feasibility, RunningEnds running) {
         this.tracker = tracker;
-        this.planner = planner;
+        this.memory = tracker.memory();
+        this.feasibility = feasibility;
+        this.planner = new BackfillPlanner(tracker);
         this.running = running;
         this.reclaims = new DeferredReclaims(tracker);
     }
@@ -94,17 +105,18 @@ public final class HeadReservations {
         return wakeAt;
     }
 
-    /** Continues with these reservations, whose starts are computed again. */
+    /** Continues with these reservations, of which the open-ended ones keep their nodes. */
     public void adopt(BackfillReservations reservations) {
-        held.clear();
+        memory.changed(Change.START);
+        holders.clear();
         reservations.all().stream().filter(BackfillReservation::reclaims).forEach(reclaims::adopt);
         for (BackfillReservation one : reservations.all()) {
             BitSet nodes = tracker.eligibleNodes()
                     .of(tracker.state()
                             .accelerators()
                             .alternatives(JobFacts.needs(one.job().getSpec())));
-            held.add(new Held(
-                    one, nodes, Optional.of(one).filter(any -> one.start().isEmpty()), -1, false, 0, 0));
+            holders.add(new Holder(
+                    one.job(), nodes, Optional.of(one).filter(any -> one.start().isEmpty())));
         }
     }
 
@@ -115,54 +127,68 @@ public final class HeadReservations {
      */
     public Optional<BackfillReservation> reserve(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
-        Optional<Held> own = held.stream()
-                .filter(one -> one.reservation().job().equals(job.job()))
-                .findFirst();
-        if (own.isPresent()
-                && own.get().atRelease() == tracker.releaseCount()
-                && started.isEmpty()
-                && own.get().tentative() == tentative
-                && now < own.get().validUntil()) {
-            wakeAt = Math.min(wakeAt, own.get().wakeAt() > now ? own.get().wakeAt() : Long.MAX_VALUE);
-            return own.map(Held::reservation);
-        }
-        timedValidUntil = Long.MAX_VALUE;
-        Optional<BackfillReservation> timed = orEarlierReclaim(timed(job, started, now, tentative), job, now);
+        Request request = new Request(job.job().getUid(), job.requests(), tentative);
+        Optional<Holder> own =
+                holders.stream().filter(one -> one.job().equals(job.job())).findFirst();
+        Optional<Found> found = own.flatMap(any -> memory.find(RESERVATION, request))
+                .filter(known -> now < known.validUntil())
+                .or(() -> search(job, own.flatMap(Holder::draining), started, now, tentative));
+        found.ifPresent(some -> memory.put(RESERVATION, request, some));
+        found.map(Found::reservation).ifPresent(reservation -> wakeWhenOutdated(job, reservation, now));
+        return found.map(Found::reservation);
+    }
+
+    private Optional<Found> search(
+            PendingJobs.Entry job,
+            Optional<BackfillReservation> drained,
+            List<PlannedGang> started,
+            long now,
+            boolean tentative) {
+        Optional<Found> byEnds = timed(job, started, now, tentative);
+        Optional<BackfillReservation> reclaim = reclaims.of(job, now)
+                .filter(one -> byEnds.isEmpty()
+                        || one.start().orElseThrow()
+                                < byEnds.get().reservation().start().orElseThrow());
+        Optional<BackfillReservation> timed = reclaim.or(() -> byEnds.map(Found::reservation));
         Optional<BackfillReservation> draining =
-                own.flatMap(Held::draining).filter(reservation -> planner.probeReservedNodes(reservation, job, now));
+                drained.filter(reservation -> planner.probeReservedNodes(reservation, job, now));
         // An overdue job keeps its draining nodes: they may be free before the start that time limits guarantee
         // elsewhere.
         Optional<BackfillReservation> openEnded = timed.isPresent()
                 ? draining.filter(reservation -> !tentative && !reservation.covers(timed.get()))
                 : draining.or(() -> openEnded(job, now));
-        Optional<BackfillReservation> found = openEnded
-                .map(reservation -> timed.map(reservation::withNodesOf).orElse(reservation))
-                .or(() -> timed);
-        if (found.isPresent()) {
-            BitSet nodes = job.requests().nodes(tracker);
-            held.removeIf(one -> one.nodes().intersects(nodes)
-                    || tracker.state().job(one.reservation().job().getUid()).isEmpty());
-            long closing = openEnded.isPresent() ? planner.nextClosing(job, now) : Long.MAX_VALUE;
-            wakeAt = Math.min(wakeAt, closing);
-            held.add(new Held(
-                    found.get(),
-                    nodes,
-                    openEnded,
-                    tracker.releaseCount(),
-                    tentative,
-                    Math.min(timedValidUntil, closing),
-                    wakeAt));
+        if (timed.isEmpty() && openEnded.isEmpty()) {
+            return Optional.empty();
         }
-        return found;
+        BitSet nodes = job.requests().nodes(tracker);
+        holders.removeIf(one -> one.nodes().intersects(nodes)
+                || tracker.state().job(one.job().getUid()).isEmpty());
+        holders.add(new Holder(job.job(), nodes, openEnded));
+        return Optional.of(new Found(
+                openEnded
+                        .map(reservation -> timed.map(reservation::withNodesOf).orElse(reservation))
+                        .orElseGet(timed::orElseThrow),
+                Math.min(
+                        Math.min(byEnds.map(Found::validUntil).orElse(Long.MAX_VALUE), nextClosing(job, now)),
+                        reclaim.map(DeferredReclaims::expiry).orElse(Long.MAX_VALUE))));
     }
 
-    private Optional<BackfillReservation> orEarlierReclaim(
-            Optional<BackfillReservation> timed, PendingJobs.Entry job, long now) {
-        long start = timed.map(one -> one.start().orElseThrow()).orElse(Long.MAX_VALUE);
-        Optional<BackfillReservation> reclaim =
-                reclaims.of(job, now).filter(one -> one.start().orElseThrow() < start);
-        reclaim.ifPresent(one -> timedValidUntil = Math.min(timedValidUntil, DeferredReclaims.expiry(one)));
-        return reclaim.or(() -> timed);
+    /** A pass is due when a window closes on draining nodes, and when a gang should have ended on which the start relies. */
+    private void wakeWhenOutdated(PendingJobs.Entry job, BackfillReservation reservation, long now) {
+        if (holders.stream()
+                .anyMatch(one -> one.draining().isPresent() && one.job().equals(job.job()))) {
+            wakeAt = Math.min(wakeAt, nextClosing(job, now));
+        }
+        if (reservation.tentative()) {
+            tracker.completing()
+                    .deadlinesAfter(now)
+                    .forEach((uid, deadline) ->
+                            wakeAt = running.expires(uid).isPresent() ? Math.min(wakeAt, deadline) : wakeAt);
+        }
+    }
+
+    private long nextClosing(PendingJobs.Entry job, long now) {
+        return OpenNodes.at(tracker, now).nextClosing(job.job().getTenant(), JobFacts.limit(job.job()));
     }
 
     /** Decides whether later jobs must leave the quota that this one lacks. If not, it records when to try again. */
@@ -170,10 +196,10 @@ public final class HeadReservations {
         if (neverHasQuota(job.requests()) || isTooYoung(job, now)) {
             return false;
         }
-        boolean possible = planner.probeUsableHardware(job)
+        boolean possible = feasibility.fitsUsableNodes(job)
                 && planner.quotaWillSuffice(job.job().getTenant(), request);
         if (!possible) {
-            job.requests().noQuotaAtLastingChange = tracker.lastingChangeCount();
+            memory.put(NEVER_HAS_QUOTA, job.requests(), true);
         }
         return possible;
     }
@@ -181,7 +207,7 @@ public final class HeadReservations {
     /** Decides whether later jobs must leave this one its part of its class limits. If it is too early, it records when to try again. */
     public boolean mayReserveLimits(PendingJobs.Entry job, long now) {
         return !isTooYoung(job, now)
-                && planner.probeUsableHardware(job)
+                && feasibility.fitsUsableNodes(job)
                 && planner.limitsWillSuffice(
                         job.accounts(), job.requests().grant(tracker).least());
     }
@@ -200,19 +226,19 @@ public final class HeadReservations {
         return time > now && time >= wakeAt;
     }
 
-    private Optional<BackfillReservation> timed(
-            PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
+    private Optional<Found> timed(PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
         boolean noneStops =
                 tracker.state().counts().allocations() == tracker.counted().size();
+        boolean noWindows = tracker.state().policy().reservations().isEmpty()
+                && tracker.preallocated().isEmpty();
+        Timed request = new Timed(job.requests(), noWindows ? 0 : JobFacts.limit(job.job()));
         boolean noEnds = running.size() == 0
                 && noneStops
-                && tracker.state().policy().reservations().isEmpty()
-                && tracker.preallocated().isEmpty()
+                && noWindows
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());
-        if (noEnds || job.requests().noStartTimeAtRelease == tracker.releaseCount()) {
-            return Optional.empty();
-        }
-        if (!tryTakeSearch(job, hasWaitedLong(job, now), now)) {
+        if (noEnds
+                || memory.find(NO_START_TIME, request).isPresent()
+                || !tryTakeSearch(job, hasWaitedLong(job, now), now)) {
             return Optional.empty();
         }
         ClusterState state = tracker.state();
@@ -226,29 +252,25 @@ public final class HeadReservations {
                         now + (tentative ? gang.job().predicted() : gang.job().requested()), () -> allocations));
             }
         }
-        List<BackfillPlanner.End> ends =
-                new FutureEnds(tentative ? predictedEnds(now) : running.byLimits(state), running.size(), ofPlanned);
+        List<BackfillPlanner.End> ends = new FutureEnds(
+                tentative
+                        ? running.predicted(
+                                state,
+                                now,
+                                tracker.completing().deadlinesAfter(now).keySet())
+                        : running.byLimits(state),
+                running.size(),
+                ofPlanned);
         Optional<BackfillReservation> found = planner.timed(job, ends, planned, now, tentative);
-        timedValidUntil =
-                found.isPresent() && tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE;
         if (found.isEmpty()) {
-            job.requests().noStartTimeAtRelease = tracker.releaseCount();
+            memory.put(NO_START_TIME, request, true);
         }
-        return found;
-    }
-
-    private Iterator<BackfillPlanner.End> predictedEnds(long now) {
-        Map<String, Long> completing = tracker.completing().deadlinesAfter(now);
-        completing.forEach((uid, deadline) -> {
-            if (running.expires(uid).isPresent()) {
-                wakeAt = Math.min(wakeAt, deadline);
-            }
-        });
-        return running.predicted(tracker.state(), now, completing.keySet());
+        return found.map(reservation -> new Found(
+                reservation, tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE));
     }
 
     private boolean neverHasQuota(RequestClass requests) {
-        return requests.noQuotaAtLastingChange == tracker.lastingChangeCount();
+        return memory.find(NEVER_HAS_QUOTA, requests).isPresent();
     }
 
     /** Returns whether the job has not waited long, and then records when it will have. */
@@ -262,15 +284,13 @@ public final class HeadReservations {
         if (isTooYoung(job, now)) {
             return Optional.empty();
         }
-        Set<List<String>> unreservable = job.requests().unreservable(tracker);
-        List<String> closed =
-                planner.closedTo(job, now).stream().map(Window::name).toList();
-        if (unreservable.contains(closed) || !tryTakeSearch(job, true, now)) {
+        Outside request = new Outside(job.requests(), Window.names(planner.closedTo(job, now)));
+        if (memory.find(NEVER_FITS, request).isPresent() || !tryTakeSearch(job, true, now)) {
             return Optional.empty();
         }
         Optional<BackfillReservation> found = planner.openEnded(job, now);
         if (found.isEmpty()) {
-            unreservable.add(closed);
+            memory.put(NEVER_FITS, request, true);
         }
         return found;
     }

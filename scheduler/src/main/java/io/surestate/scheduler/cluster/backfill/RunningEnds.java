@@ -6,6 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner.End;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -24,11 +25,9 @@ import java.util.stream.Stream;
  * reservation then costs time only for the ends that it waits for. Not thread-safe.
  */
 public final class RunningEnds {
-    /** Holds the uids of the running jobs that have no time limit. */
-    private final Set<String> unlimited = new TreeSet<>();
 
     private static final Comparator<Running> BY_LIMIT =
-            Comparator.comparingLong(Running::expires).thenComparing(Running::uid);
+            Comparator.comparing(Running::expires).thenComparing(Running::uid);
     private static final Comparator<Expected> BY_TIME =
             Comparator.comparingLong(Expected::time).thenComparing(Expected::job, BY_LIMIT);
 
@@ -40,15 +39,12 @@ public final class RunningEnds {
     private final Map<String, Held> held = new LinkedHashMap<>();
 
     private long now = Long.MIN_VALUE;
-    private long wallOffset;
 
-    /**
-     * Describes a running job.
-     *
-     * @param expires is in cluster time
-     * @param predicted is a timestamp
-     */
-    private record Running(String uid, long expires, long predicted) {}
+    /** Holds the timestamp of the cluster time zero, as of {@link #now}. */
+    private long epoch;
+
+    /** @param predicted is the timestamp at which the job is expected to end */
+    private record Running(String uid, ClusterTime expires, long predicted) {}
 
     private record Held(JobEntry entry, List<Allocation> allocations) {
         @SuppressWarnings("ReferenceEquality") // Entries are immutable, and slow to compare.
@@ -59,7 +55,7 @@ public final class RunningEnds {
 
     private record Expected(long time, Running job) {}
 
-    void set(String uid, long expires, long predicted) {
+    void set(String uid, ClusterTime expires, long predicted) {
         Running job = new Running(uid, expires, predicted);
         if (!job.equals(byUid.get(uid))) {
             clear(uid);
@@ -78,8 +74,8 @@ public final class RunningEnds {
         }
     }
 
-    /** Returns when the job reaches its time limit, in cluster time. */
-    public Optional<Long> expires(String uid) {
+    /** Returns when the job reaches its time limit. */
+    Optional<ClusterTime> expires(String uid) {
         return Optional.ofNullable(byUid.get(uid)).map(Running::expires);
     }
 
@@ -89,9 +85,9 @@ public final class RunningEnds {
 
     /** Returns the ends by the time limits, earliest first. */
     Iterator<End> byLimits(ClusterState state) {
-        long offset = state.meta().getWallOffsetMillis();
+
         return byLimit.stream()
-                .map(job -> end(state, job.expires() + offset, job))
+                .map(job -> end(state, job.expires().timestamp(state), job))
                 .iterator();
     }
 
@@ -101,7 +97,7 @@ public final class RunningEnds {
      * @param completing names the jobs that end now
      */
     Iterator<End> predicted(ClusterState state, long timestamp, Set<String> completing) {
-        advance(timestamp, state.meta().getWallOffsetMillis());
+        advance(timestamp, ClusterTime.ZERO.timestamp(state));
         Stream<Expected> due = byPrediction.stream()
                 .takeWhile(end -> end.time() <= timestamp)
                 .filter(end -> !completing.contains(end.job().uid()));
@@ -141,51 +137,39 @@ public final class RunningEnds {
     }
 
     /** Moves the jobs whose predictions have passed to their limits. If a clock was set, it sorts all again. */
-    private void advance(long timestamp, long wallOffsetMillis) {
-        boolean steady = timestamp >= now && wallOffsetMillis == wallOffset;
+    private void advance(long timestamp, long presentEpoch) {
+        boolean steady = timestamp >= now && presentEpoch == epoch;
         List<Expected> outdated = byPrediction.stream()
                 .takeWhile(end -> !steady || end.time() <= timestamp)
                 .toList();
         now = timestamp;
-        wallOffset = wallOffsetMillis;
+        epoch = presentEpoch;
         outdated.forEach(byPrediction::remove);
         outdated.forEach(end -> byPrediction.add(expected(end.job())));
     }
 
     private Expected expected(Running job) {
-        long limit = job.expires() + wallOffset;
+        long limit = epoch + job.expires().millis();
         return new Expected(job.predicted() > now ? Math.min(job.predicted(), limit) : limit, job);
     }
 
-    /** Takes a job's latest version, and returns whether the end of a running job has changed. */
-    public boolean follow(Job job, long wallOffsetMillis) {
+    /** Takes a job's latest version. */
+    public void follow(Job job, ClusterState state) {
+        String uid = job.getUid();
         JobStatus status = job.getStatus();
         long limit = job.getSpec().getTimeLimitMillis();
+        long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
         if (JobFacts.hasItsTurn(job) && status.getPhase() == JobPhase.JOB_PHASE_PENDING && limit != 0) {
             // It counts as started, or the job that waits for its nodes could lose its reservation meanwhile.
-            long granted = status.getTurn().getGrantedMillis();
-            set(job.getUid(), granted + limit, granted + wallOffsetMillis + status.getPredictedRunMillis());
-            return false;
-        }
-        return follow(job.getUid(), status);
-    }
-
-    private boolean follow(String uid, JobStatus status) {
-        boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        long expires = status.getExpiresMillis();
-        long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
-        long before = unlimited.remove(uid) ? 0 : expires(uid).orElse(expires);
-        if (running && expires != 0) {
-            set(uid, expires, predicted);
+            ClusterTime granted = new ClusterTime(status.getTurn().getGrantedMillis());
+            set(uid, granted.plus(limit), granted.timestamp(state) + status.getPredictedRunMillis());
+        } else if (status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0) {
+            set(uid, ClusterTime.expiryOf(job), predicted);
         } else if (JobGates.isStopping(status.getPhase())) {
             // A stopping job keeps its limit, or the job that waits for its nodes could lose its reservation.
             expires(uid).ifPresent(kept -> set(uid, kept, predicted));
         } else {
             clear(uid);
-            if (running) {
-                unlimited.add(uid);
-            }
         }
-        return running && expires != before;
     }
 }

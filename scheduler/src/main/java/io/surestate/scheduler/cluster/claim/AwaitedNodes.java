@@ -2,10 +2,10 @@ package io.surestate.scheduler.cluster.claim;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.pending.Feasibility;
+import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -30,47 +31,43 @@ import java.util.stream.Collectors;
 public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
     private record Place(String tenant, BitSet nodes, NamedChannelFilter channel, List<Window> closed) {}
 
-    /** Returns them for the jobs that lack only resources and have no reservation, once for each tenant and set of nodes. */
-    public static List<AwaitedNodes> of(
-            UsageTracker tracker, PendingJobs pending, BackfillPlanner planner, OpenNodes open) {
-        ReservationCalendar calendar = open.calendar();
-        long reserveAfter = tracker.state().meta().getSettings().getKeepRoomAfterMillis();
-        Map<Place, AwaitedNodes> byPlace = new LinkedHashMap<>();
-        Map<List<Object>, Boolean> fits = new LinkedHashMap<>();
-        Map<List<Object>, Boolean> lacking = new LinkedHashMap<>();
+    /** Jobs that agree in this lack the same. One for which something is reserved is like no other. */
+    private record Rank(LimitedRequest limited, int priority, Optional<String> holder) {}
+
+    /** Returns them once for each tenant and set of nodes, each with the job of the highest priority that waits there. */
+    public static List<AwaitedNodes> of(PendingJobs pending, Feasibility feasibility, OpenNodes open) {
+        UsageTracker tracker = open.tracker();
         Set<String> holders = open.holders().map(Job::getUid).collect(Collectors.toCollection(TreeSet::new));
+        Map<Rank, Boolean> lacking = new LinkedHashMap<>();
+        Map<Place, AwaitedNodes> byPlace = new LinkedHashMap<>();
         for (PendingJobs.Entry entry : pending.entries()) {
             Job job = entry.job();
-            long until = JobFacts.queuedSince(job) + reserveAfter;
-            if (until <= calendar.now()
-                    || !lacking.computeIfAbsent(
-                            List.of(
-                                    entry.limited(),
-                                    holders.contains(job.getUid())
-                                            ? job.getUid()
-                                            : job.getSpec().getPriority()),
-                            first -> lacksResources(entry, open))
-                    || hasReservation(job, open)) {
+            long reservableAt = JobFacts.queuedSince(job)
+                    + tracker.state().meta().getSettings().getKeepRoomAfterMillis();
+            if (reservableAt <= open.calendar().now() || hasReservation(job, open)) {
                 continue;
             }
-            List<String> path = tracker.tree().path(job.getTenant());
+            Rank rank = new Rank(
+                    entry.limited(),
+                    job.getSpec().getPriority(),
+                    Optional.of(job.getUid()).filter(holders::contains));
+            if (!lacking.computeIfAbsent(rank, first -> lacksResources(entry, open))) {
+                continue;
+            }
             long limit = JobFacts.shortestLimit(job);
-            Place place = new Place(
-                    job.getTenant(),
-                    entry.requests().nodes(tracker),
-                    entry.requests().key.channel(),
-                    calendar.closedTo(path, limit, entry.requests().key.needs()));
+            Place place =
+                    new Place(job.getTenant(), entry.requests().nodes(tracker), entry.requests().traits.channel(), open.closedTo(entry.requests(), limit));
             AwaitedNodes known = byPlace.get(place);
-            if ((known == null
-                            || tracker.rules().priority(job) > tracker.rules().priority(known.job()))
-                    && fits.computeIfAbsent(
-                            List.of(entry.requests(), place.closed()),
-                            first -> planner.probeOutside(entry, place.closed()))) {
+            boolean outranks = known == null
+                    || tracker.rules().priority(job) > tracker.rules().priority(known.job());
+            if (outranks && feasibility.fitsOutside(entry, place.closed())) {
                 Predicate<String> nodes = tracker.eligibleNodes()
                         .contains(place.nodes())
                         .and(node -> place.channel().isInDomain(tracker.spec(node)))
                         .and(node -> place.closed().stream().noneMatch(window -> window.hasNode(node)));
-                byPlace.put(place, new AwaitedNodes(job, nodes, Math.min(until, calendar.nextClosing(path, limit))));
+                byPlace.put(
+                        place,
+                        new AwaitedNodes(job, nodes, Math.min(reservableAt, open.nextClosing(job.getTenant(), limit))));
             }
         }
         return List.copyOf(byPlace.values());
@@ -81,18 +78,17 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
         ClusterState state = open.tracker().state();
         return open.reservations().has(job.getUid())
                 && !NextElements.follow(
-                        state,
-                        job,
-                        job.getUid()::equals,
-                        open.calendar().now() - state.meta().getWallOffsetMillis());
+                        state, job, job.getUid()::equals, open.now().millis());
     }
 
     private static boolean lacksResources(PendingJobs.Entry entry, OpenNodes open) {
-        SearchFailure failure = entry.requests().lastFailure;
+
         Predicate<SearchFailure> byLaterJobs = exceeded -> exceeded.countsJobsAhead() && hasQuota(entry, open);
-        return failure != null
-                && entry.limited().failure().stream().allMatch(byLaterJobs)
-                && (failure.is(WaitCode.WAIT_CODE_RESOURCES) || byLaterJobs.test(failure));
+        return entry.limited().failure().stream().allMatch(byLaterJobs)
+                && entry.requests()
+                        .lastFailure()
+                        .filter(byLaterJobs.or(failure -> failure.is(WaitCode.WAIT_CODE_RESOURCES)))
+                        .isPresent();
     }
 
     /** Backfill tries a job again, and then also counts the quota and the class limits that are reserved for jobs behind it. */

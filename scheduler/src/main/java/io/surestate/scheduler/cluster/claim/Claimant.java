@@ -12,6 +12,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SuspectNodes;
@@ -71,10 +72,8 @@ public record Claimant(
     /** Returns the claim of a running gang at this timestamp, for all that it lacks. */
     public static Claimant growing(UsageTracker tracker, JobEntry entry, long now) {
         Job job = entry.job();
-        long expires = job.getStatus().getExpiresMillis();
-        long left = expires == 0
-                ? QueuedJob.UNLIMITED
-                : expires + tracker.state().meta().getWallOffsetMillis() - now;
+        long expires = ClusterTime.expiryOf(job).timestamp(tracker.state());
+        long left = expires == Long.MAX_VALUE ? QueuedJob.UNLIMITED : expires - now;
         List<PendingGang.Joined> joined = Stream.concat(
                         entry.tasks().stream()
                                 .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
@@ -204,12 +203,5 @@ public record Claimant(
                 .map(group -> tracker.meter().perTask(group.getResources()))
                 .min(Comparator.comparingInt(QuotaMeter::size))
                 .orElse(Quantities.ZERO);
-    }
-
-    /** Returns whether a guarantee has room for that task. */
-    public static boolean mayGrowWithinGuarantee(UsageTracker tracker, Job job) {
-        return !tracker.usage()
-                .levelsWithRoom(job.getTenant(), leastTask(tracker, job))
-                .isEmpty();
     }
 }

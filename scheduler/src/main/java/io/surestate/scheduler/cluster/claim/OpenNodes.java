@@ -3,32 +3,39 @@ package io.surestate.scheduler.cluster.claim;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Task;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.DomainWait;
+import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.filter.NamedChannelFilter;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.jobclass.ClassRules;
+import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Says what a {@link Claimant} may use, given the advance reservations and what is kept for queued jobs. A start yields to all that the
+ * Says what a queued job or a {@link Claimant} may use, given the advance reservations and what is kept for queued jobs. A start yields to all that the
  * pass has reserved ahead of it. Growth and a migration yield to the jobs of at least their priority, and a restart, whose other nodes are idle
  * meanwhile, only to those of a higher one. Valid for one plan.
  *
@@ -41,6 +48,22 @@ public record OpenNodes(
         BackfillReservations reservations,
         List<ReservedQuota> quota,
         List<AwaitedNodes> awaited) {
+    /** What is kept for one queued job, as far as it matters to others. */
+    public record Kept(String uid, int priority, Reserved reserved, OptionalLong until) {}
+
+    /** Returns what the advance reservations leave open at this timestamp. */
+    public static OpenNodes at(UsageTracker tracker, long timestamp) {
+        return new OpenNodes(tracker, tracker.calendar(timestamp), BackfillReservations.NONE, List.of(), List.of());
+    }
+
+    public ClusterTime now() {
+        return ClusterTime.at(calendar.now(), tracker.state());
+    }
+
+    public OpenNodes withReservations(BackfillReservations others) {
+        return new OpenNodes(tracker, calendar, others, quota, awaited);
+    }
+
     /** Returns the nodes outside these windows and backfill reservations. */
     public static NodeScope outside(List<Window> closed, BackfillReservations binding) {
         return NodeScope.outside(closed).without(binding.reserved());
@@ -73,15 +96,16 @@ public record OpenNodes(
     }
 
     /** Returns what is equal as long as the same things are kept for the same queued jobs. */
-    public Object kept() {
-        return List.of(
-                reservations.all().stream()
-                        .map(one -> List.of(rank(one.job()), one.reserved(), one.start()))
-                        .toList(),
-                quota.stream().map(one -> rank(one.job())).toList(),
-                awaited.stream()
-                        .map(one -> List.of(rank(one.job()), one.untilMillis()))
-                        .toList());
+    public List<Kept> kept() {
+        List<Kept> kept = new ArrayList<>();
+        reservations.all().forEach(one -> kept.add(kept(one.job(), one.reserved(), one.start())));
+        quota.forEach(one -> kept.add(kept(one.job(), Reserved.NOTHING, OptionalLong.empty())));
+        awaited.forEach(one -> kept.add(kept(one.job(), Reserved.NOTHING, OptionalLong.of(one.untilMillis()))));
+        return kept;
+    }
+
+    private Kept kept(Job holder, Reserved reserved, OptionalLong until) {
+        return new Kept(holder.getUid(), tracker.rules().priority(holder), reserved, until);
     }
 
     /** Returns the queued jobs for which nodes or quota are reserved. */
@@ -89,10 +113,6 @@ public record OpenNodes(
         return Stream.concat(
                 reservations.all().stream().map(BackfillReservation::job),
                 quota.stream().map(ReservedQuota::job));
-    }
-
-    private Object rank(Job holder) {
-        return List.of(holder.getUid(), tracker.rules().priority(holder));
     }
 
     private OpenNodes keptFor(Predicate<Job> holders) {
@@ -164,18 +184,67 @@ public record OpenNodes(
                 .reduce(0, Math::max);
     }
 
+    /** Returns the windows that a tenant's job may not use if it starts now and runs for so long. */
+    public List<Window> closedTo(String tenant, long millis) {
+        return calendar.windows().isEmpty()
+                ? List.of()
+                : calendar.closedTo(tracker.tree().path(tenant), millis);
+    }
+
+    /** Returns the same for a queued job, to which a pre-allocation may yield. */
+    public List<Window> closedTo(RequestClass requests, long millis) {
+        return closedTo(requests.tenant(), millis, requests.traits.needs());
+    }
+
+    public List<Window> closedTo(String tenant, long millis, JobSpec needs) {
+        List<Window> closed = closedTo(tenant, millis);
+        return closed.isEmpty()
+                ? closed
+                : closed.stream()
+                        .filter(window -> !window.yieldsTo().contains(needs))
+                        .toList();
+    }
+
+    /** Returns the timestamp at which a further window is next closed to such a job, or {@link Long#MAX_VALUE}. */
+    public long nextClosing(String tenant, long millis) {
+        return calendar.nextClosing(tracker.tree().path(tenant), millis);
+    }
+
+    /** Returns the windows that have begun and admit the tenant. */
+    public List<Window> activeFor(String tenant) {
+        return calendar.windows().isEmpty()
+                ? List.of()
+                : calendar.active().stream()
+                        .filter(window -> window.admits(tracker.tree().path(tenant)))
+                        .toList();
+    }
+
+    /** Returns the backfill reservations that a queued job may use, because it ends in time. */
+    public BackfillReservations lentTo(QueuedJob job) {
+        return reservations.filter(one -> one.lendsTo(job.requested(), job.predicted(), calendar.now()));
+    }
+
+    /** Returns those that it may not use. */
+    public BackfillReservations binding(QueuedJob job) {
+        return reservations.filter(one -> !one.lendsTo(job.requested(), job.predicted(), calendar.now()));
+    }
+
+    /** Returns the nodes and the cluster-wide resources that a queued job may use. */
+    public NodeScope scope(RequestClass requests, QueuedJob job) {
+        return outside(closedTo(requests, job.requested()), binding(job));
+    }
+
     private List<Window> closedTo(Claimant claimant) {
         if (calendar.windows().isEmpty()) {
             return List.of();
         }
         Job job = claimant.job();
-        List<String> path = tracker.tree().path(job.getTenant());
         return switch (claimant.kind()) {
-            case START -> calendar.closedTo(path, claimant.millis(), JobFacts.needs(JobFacts.toPlace(job)));
-            case GROWTH -> calendar.closedTo(path, claimant.millis());
+            case START -> closedTo(job.getTenant(), claimant.millis(), JobFacts.needs(JobFacts.toPlace(job)));
+            case GROWTH -> closedTo(job.getTenant(), claimant.millis());
             case RESTART, MIGRATION -> {
                 List<Window> ahead = windowsAhead(job);
-                yield calendar.closedTo(path, claimant.millis()).stream()
+                yield closedTo(job.getTenant(), claimant.millis()).stream()
                         .filter(window -> !ahead.contains(window))
                         .toList();
             }
@@ -198,7 +267,7 @@ public record OpenNodes(
                         Stream.concat(state.nominatedFor(job.getUid()).stream(), state.sparesOf(job.getUid()).stream())
                                 .map(Allocation::getNode))
                 .toList();
-        return calendar.closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job)).stream()
+        return closedTo(job.getTenant(), JobFacts.limit(job)).stream()
                 .filter(window ->
                         window.start() > calendar.now() && own.stream().anyMatch(window::hasNode))
                 .toList();
@@ -222,8 +291,7 @@ public record OpenNodes(
 
     /** Returns the job's wait for few domains, as of now. */
     public DomainWait domainWait(Job job) {
-        return DomainWait.of(
-                tracker.state(), job, calendar.now() - tracker.state().meta().getWallOffsetMillis());
+        return DomainWait.of(tracker.state(), job, now());
     }
 
     /** A gang that started small in order to be on few domains enters no further one until its wait is over. */
@@ -267,15 +335,13 @@ public record OpenNodes(
     private Optional<QuotaPlacer.Result> withinGuarantee(
             List<Window> avoided, DefaultScheduler scheduler, Claimant claimant, TenantUsage usage) {
         Job job = claimant.job();
-        int deepest = tracker.rules().isPreemptible(job)
-                ? 0
-                : tracker.tree().ancestry(job.getTenant()).size();
-        for (int level = deepest; level > 0; level--) {
+        GuaranteedQuota guaranteed = new GuaranteedQuota(tracker, usage);
+        for (int level = tracker.tree().ancestry(job.getTenant()).size(); level > 0; level--) {
             OpenNodes wider = forPreemptionBy(job, level);
             if (wider.binding(claimant).all().size() < binding(claimant).all().size()) {
                 QuotaPlacer.Result result = wider.search(avoided, scheduler, claimant, usage);
                 if (result.placement()
-                                .map(gang -> usage.guaranteeLevel(job.getTenant(), tracker.measure(gang)))
+                                .map(gang -> guaranteed.level(job, tracker.measure(gang)))
                                 .orElse(0)
                         >= level) {
                     return Optional.of(result);

@@ -12,7 +12,7 @@ import org.pcollections.TreePMap;
 
 /**
  * The jobs that the scheduler leaves alone for a while, because it failed with an unexpected error on them, or because the leader
- * cannot decrypt them. Times are cluster time. Immutable.
+ * cannot decrypt them.  Immutable.
  */
 public final class SetAsideJobs {
     public static final SetAsideJobs NONE = lackingKeys(job -> Optional.empty());
@@ -25,7 +25,7 @@ public final class SetAsideJobs {
     private final TreePMap<String, Failed> byUid;
     private final Function<Job, Optional<String>> missingKey;
 
-    private record Failed(Job job, WaitCode code, String reason, long untilMillis) {}
+    private record Failed(Job job, WaitCode code, String reason, ClusterTime until) {}
 
     private SetAsideJobs(TreePMap<String, Failed> byUid, Function<Job, Optional<String>> missingKey) {
         this.byUid = byUid;
@@ -41,7 +41,7 @@ public final class SetAsideJobs {
      * Adds a job. If another one with the same request is already set aside, all that wait with this request are added, since each further
      * failure would hold up the other jobs.
      */
-    public SetAsideJobs with(ClusterState state, Job job, Throwable error, long now) {
+    public SetAsideJobs with(ClusterState state, Job job, Throwable error, ClusterTime now) {
         boolean repeated = byUid.values().stream()
                 .anyMatch(failed -> failed.code() == WaitCode.WAIT_CODE_SCHEDULER_ERROR && isAlike(failed.job(), job));
         Stream<Job> alike = repeated
@@ -56,7 +56,7 @@ public final class SetAsideJobs {
         TreePMap<String, Failed> more = byUid;
         for (Job one : Stream.concat(Stream.of(job), alike).toList()) {
             more = more.plus(
-                    one.getUid(), new Failed(one, WaitCode.WAIT_CODE_SCHEDULER_ERROR, reason, now + RETRY_MILLIS));
+                    one.getUid(), new Failed(one, WaitCode.WAIT_CODE_SCHEDULER_ERROR, reason, now.plus(RETRY_MILLIS)));
         }
         return new SetAsideJobs(more, missingKey);
     }
@@ -67,24 +67,23 @@ public final class SetAsideJobs {
     }
 
     /** Takes the latest version of a job, which is no longer set aside if it has finished, has another spec, or has waited its time. */
-    public SetAsideJobs following(Job job, long now) {
+    public SetAsideJobs following(Job job, ClusterTime now) {
         Failed failed = byUid.get(job.getUid());
         boolean over = failed != null
-                && (failed.untilMillis() <= now
+                && (!failed.until().isAfter(now)
                         || job.getStatus().getFinishedMillis() != 0
                         || !job.getSpec().equals(failed.job().getSpec()));
         Optional<String> missing = JobGates.isSchedulable(job) ? missingKey.apply(job) : Optional.empty();
         if (missing.isPresent()) {
-            Failed locked = new Failed(job, WaitCode.WAIT_CODE_KEY_MISSING, missing.get(), now + KEY_RETRY_MILLIS);
+            Failed locked = new Failed(job, WaitCode.WAIT_CODE_KEY_MISSING, missing.get(), now.plus(KEY_RETRY_MILLIS));
             return new SetAsideJobs(byUid.plus(job.getUid(), locked), missingKey);
         }
         return over ? new SetAsideJobs(byUid.minus(job.getUid()), missingKey) : this;
     }
 
-    /** Returns when the job is tried again, or 0 if it is not set aside. */
-    public long untilMillis(String uid) {
-        Failed failed = byUid.get(uid);
-        return failed == null ? 0 : failed.untilMillis();
+    /** Returns when the job is tried again, if it is set aside. */
+    public Optional<ClusterTime> until(String uid) {
+        return Optional.ofNullable(byUid.get(uid)).map(Failed::until);
     }
 
     public Optional<String> reason(String uid) {

@@ -8,6 +8,7 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.QueueSettings;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.statemachine.state.ClusterState;
@@ -19,17 +20,17 @@ import java.util.stream.Stream;
  * A queued job's wait for few domains. It follows from the replicated state, so a new leader finds the same.
  *
  * @param domains how many innermost domains the job accepts, unless it needs more; 0 if it does not wait
- * @param endMillis the cluster time from which it accepts any number
+ * @param end the time from which it accepts any number
  * @param endTimestamp the same time for display
  */
-public record DomainWait(int domains, long endMillis, long endTimestamp) {
-    private static final DomainWait NONE = new DomainWait(0, Long.MAX_VALUE, Long.MAX_VALUE);
+public record DomainWait(int domains, ClusterTime end, long endTimestamp) {
+    private static final DomainWait NONE = new DomainWait(0, ClusterTime.NEVER, Long.MAX_VALUE);
 
     /** The wait ends at least this long before the last start that meets the deadline, which allows for a change of leader. */
     private static final long DEADLINE_MARGIN_MILLIS = 60_000;
 
-    /** Returns the wait of a job at this cluster time. */
-    public static DomainWait of(ClusterState state, Job job, long clusterMillis) {
+    /** Returns the wait of a job at this time. */
+    public static DomainWait of(ClusterState state, Job job, ClusterTime now) {
         JobSpec spec = job.getSpec();
         ClusterMeta meta = state.meta();
         if (spec.getGroupsCount() == 1 && GroupSize.target(spec.getGroups(0)) == 1) {
@@ -39,11 +40,9 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
         if (millis == 0 || (!DomainWaits.isStated(spec) && isApart(meta, job))) {
             return NONE;
         }
-        long eligible = eligibleMillis(meta, job);
-        long end = eligible + Math.min(millis, allowedByDeadline(spec, eligible + meta.getWallOffsetMillis()));
-        return end <= clusterMillis
-                ? NONE
-                : new DomainWait(Math.max(1, spec.getMaxDomains()), end, end + meta.getWallOffsetMillis());
+        ClusterTime eligible = eligible(state, job);
+        ClusterTime end = eligible.plus(Math.min(millis, allowedByDeadline(spec, eligible.timestamp(state))));
+        return end.isAfter(now) ? new DomainWait(Math.max(1, spec.getMaxDomains()), end, end.timestamp(state)) : NONE;
     }
 
     /** The job keeps half of the time in which it must start, since other nodes may not be free at once. */
@@ -56,11 +55,10 @@ public record DomainWait(int domains, long endMillis, long endTimestamp) {
     }
 
     /** A draft has no recorded time, nor has a running job or one that an earlier release has queued. */
-    private static long eligibleMillis(ClusterMeta meta, Job job) {
+    private static ClusterTime eligible(ClusterState state, Job job) {
         long recorded = job.getStatus().getEligibleClusterMillis();
-        return Math.max(
-                recorded != 0 ? recorded : job.getCreatedMillis() - meta.getWallOffsetMillis(),
-                job.getStatus().getNotBeforeMillis());
+        return (recorded != 0 ? new ClusterTime(recorded) : ClusterTime.at(job.getCreatedMillis(), state))
+                .max(new ClusterTime(job.getStatus().getNotBeforeMillis()));
     }
 
     /** A type that was only recognized is no request to be apart. */

@@ -8,7 +8,9 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FileSystems;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -53,13 +55,13 @@ public final class PendingJobs {
             boolean hasImages,
             DomainWait domainWait) {
         public QuotaAccounts accounts() {
-            return limited.key.accounts();
+            return limited.accounts();
         }
 
         /** Returns a copy with a request class of its own, which another thread may use with another tracker. */
         public Entry detached(Set<String> excluded) {
-            RequestClass own = new RequestClass(requests.key, requests.serial);
-            own.excluded = excluded;
+            RequestClass own = new RequestClass(requests.traits, requests.serial);
+            own.exclude(excluded);
             return new Entry(id, job, own, limited, alternative, hasImages, domainWait);
         }
 
@@ -78,10 +80,10 @@ public final class PendingJobs {
                     requests.variants(tracker),
                     List.of(),
                     true,
-                    AvoidedNodes.of(job, requests.excluded)
+                    AvoidedNodes.of(job, requests.excluded())
                             .withOversized(requests.oversized(tracker))
-                            .withFiles(tracker.fileSystems().filterFor(requests.key.files()))
-                            .withChannel(requests.key.channel()));
+                            .withFiles(tracker.fileSystems().filterFor(requests.traits.files()))
+                            .withChannel(requests.traits.channel()));
         }
     }
 
@@ -100,12 +102,11 @@ public final class PendingJobs {
 
     private final Map<String, List<Entry>> alternatives = new LinkedHashMap<>();
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
-    private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
-    private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
+    private final Map<RequestClass.Traits, RequestClass> classes = new LinkedHashMap<>();
+    private final Map<LimitedRequest.Id, LimitedRequest> byAccounts = new LinkedHashMap<>();
     private final Map<JobSpec, JobSpec> recentNeeds = new LinkedHashMap<>();
     private final TreeSet<Entry> byDomainWait = new TreeSet<>(
-            Comparator.comparingLong((Entry entry) -> entry.domainWait().endMillis())
-                    .thenComparingLong(Entry::id));
+            Comparator.comparing((Entry entry) -> entry.domainWait().end()).thenComparingLong(Entry::id));
     private final Set<RequestClass> withChannel = new LinkedHashSet<>();
     private final Map<Long, Entry> ignoringCordons = new LinkedHashMap<>();
     /** By the uid of a live array, this holds the first of the ids that are kept for its elements. */
@@ -114,7 +115,7 @@ public final class PendingJobs {
     private PMap<String, Entry> byUid = HashTreePMap.empty();
     private long nextId;
     private long classesCreated;
-    private boolean groups = true;
+
     private Predicate<Job> lastOfPlan = job -> false;
 
     public PendingJobs(JobQueue queue, UsageTracker tracker) {
@@ -124,11 +125,6 @@ public final class PendingJobs {
 
     public JobQueue queue() {
         return queue;
-    }
-
-    /** Queues further jobs without a group, so that no pass skips them. */
-    public void stopGrouping() {
-        groups = false;
     }
 
     /** Makes each plan end after one of these jobs too. */
@@ -143,7 +139,8 @@ public final class PendingJobs {
      */
     public boolean endsPlan(Job job, Predicate<String> placed, long timestamp) {
         ClusterState state = tracker.state();
-        return NextElements.follow(state, job, placed, timestamp - state.meta().getWallOffsetMillis())
+        return NextElements.follow(
+                        state, job, placed, ClusterTime.at(timestamp, state).millis())
                 || lastOfPlan.test(job);
     }
 
@@ -182,9 +179,7 @@ public final class PendingJobs {
     public Map<Object, SearchFailure> failures() {
         Map<Object, SearchFailure> failures = new LinkedHashMap<>(2 * classes.size());
         for (RequestClass requests : classes.values()) {
-            if (requests.lastFailure != null) {
-                failures.put(requests, requests.lastFailure);
-            }
+            requests.lastFailure().ifPresent(failure -> failures.put(requests, failure));
         }
         byAccounts.values().forEach(limited -> limited.failure().ifPresent(failure -> failures.put(limited, failure)));
         return Collections.unmodifiableMap(failures);
@@ -195,15 +190,16 @@ public final class PendingJobs {
     }
 
     /** Adds a job, or replaces an older version of it. */
-    public void put(Job job, long clusterMillis) {
-        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> newId(job)), job, clusterMillis, false);
+    public void put(Job job, ClusterTime now) {
+        Entry entry = entry(named(job.getUid()).map(Entry::id).orElseGet(() -> newId(job)), job, now, false);
         List<Entry> others = job.getSpec().getClassChoicesCount() == 0
                 ? List.of()
                 : JobClasses.alternatives(job, JobClassLookup.all(tracker.state())).stream()
-                        .map(moved -> entry(nextId++, moved, clusterMillis, true))
+                        .map(moved -> entry(nextId++, moved, now, true))
                         .toList();
         remove(job.getUid());
         byUid = byUid.plus(job.getUid(), entry);
+        tracker.memory().changed(Change.QUEUED_JOB);
         enqueue(entry);
         if (!others.isEmpty()) {
             alternatives.put(job.getUid(), others);
@@ -231,14 +227,14 @@ public final class PendingJobs {
     }
 
     /** Counts the job in its classes before its older version leaves them, so that they keep what they have cached. */
-    private Entry entry(long id, Job job, long clusterMillis, boolean alternative) {
+    private Entry entry(long id, Job job, ClusterTime now, boolean alternative) {
         ClassRules rules = tracker.rules();
-        DomainWait domainWait = DomainWait.of(tracker.state(), job, clusterMillis);
+        DomainWait domainWait = DomainWait.of(tracker.state(), job, now);
         RequestClass requests = classes.computeIfAbsent(
-                new RequestClass.Key(
+                new RequestClass.Traits(
                         job.getTenant(),
                         shared(JobFacts.needs(JobFacts.toPlace(job))),
-                        SuspectNodes.at(job, clusterMillis),
+                        SuspectNodes.at(job, now),
                         rules.hasPreemption() || JobFacts.isExclusive(job.getSpec())
                                 ? job.getSpec().getQos()
                                 : "",
@@ -246,12 +242,12 @@ public final class PendingJobs {
                         domainWait.domains(),
                         ChannelFilters.forGrowth(tracker.state(), job)),
                 key -> new RequestClass(key, classesCreated++));
-        if (requests.key.channel().ifActive().isPresent()) {
+        if (requests.traits.channel().ifActive().isPresent()) {
             withChannel.add(requests);
         }
         requests.add(JobFacts.shortestLimit(job), alternative);
         LimitedRequest limited =
-                byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
+                byAccounts.computeIfAbsent(new LimitedRequest.Id(requests, rules.accounts(job)), LimitedRequest::new);
         limited.jobs++;
         return new Entry(
                 id,
@@ -283,8 +279,10 @@ public final class PendingJobs {
         QueuedJob queued = JobFacts.queued(
                         entry.id(), entry.job(), entry.requests().request(tracker))
                 .in(entry.accounts().share(), tracker.rules().priority(entry.job()));
-        // A job that fails with its time limit may still start with a lower one, so it is never skipped.
-        boolean grouped = groups && !TimeLimits.canBeLowered(entry.job().getSpec());
+        // A pass skips the jobs of a group by what it remembers. One that fails may still start with a lower time
+        // limit.
+        boolean grouped =
+                tracker.memory().isOn() && !TimeLimits.canBeLowered(entry.job().getSpec());
         // A job that its owner has requeued keeps its turn, so that it passes no earlier job by being smaller.
         boolean requeued = entry.job().getStatus().getRequeuedMillis() != 0;
         queue.add(
@@ -304,64 +302,51 @@ public final class PendingJobs {
     }
 
     /** Brings the queue to this state. A change of the job classes, of the settings or of the file systems puts jobs into other classes. */
-    public void follow(ClusterState state, long clusterMillis) {
+    public void follow(ClusterState state, ClusterTime now) {
         boolean sameRules = tracker.rules().holdIn(state)
                 && DomainWait.haveSameSettings(tracker.state().meta(), state.meta());
         FileSystems before = tracker.fileSystems();
-        tracker.follow(state, clusterMillis + state.meta().getWallOffsetMillis());
+        tracker.follow(state, now.timestamp(state));
         FileSystems files = tracker.fileSystems();
         if (!sameRules || !files.givesSameNeedsAs(before)) {
             byId.values().stream()
                     .filter(entry -> !entry.alternative())
                     .filter(entry -> !sameRules
                             || !files.neededBy(entry.job())
-                                    .equals(entry.requests().key.files()))
+                                    .equals(entry.requests().traits.files()))
                     .toList()
-                    .forEach(entry -> put(entry.job(), clusterMillis));
+                    .forEach(entry -> put(entry.job(), now));
         }
         if (!withChannel.isEmpty()) {
-            followChannels(state, clusterMillis);
+            followChannels(state, now);
         }
     }
 
     /** Puts the jobs whose named IMEX channel has got, changed or lost its domain into other classes. */
-    private void followChannels(ClusterState state, long clusterMillis) {
+    private void followChannels(ClusterState state, ClusterTime now) {
         Set<RequestClass> stale = new LinkedHashSet<>(withChannel);
-        stale.removeIf(requests -> requests.key.channel().equals(ChannelFilters.in(state, requests.key.channel())));
+        stale.removeIf(
+                requests -> requests.traits.channel().equals(ChannelFilters.in(state, requests.traits.channel())));
         if (!stale.isEmpty()) {
             byId.values().stream()
                     .filter(entry -> !entry.alternative() && stale.contains(entry.requests()))
                     .toList()
-                    .forEach(entry -> put(entry.job(), clusterMillis));
-            // What is reserved for one of them may lie in another domain.
-            tracker.released();
+                    .forEach(entry -> put(entry.job(), now));
         }
     }
 
-    /** Returns the cluster time at which the next wait for few domains ends, or {@link Long#MAX_VALUE}. */
-    public long nextDomainWaitEndMillis() {
+    /** Returns when the next wait for few domains ends, or {@link ClusterTime#NEVER}. */
+    public ClusterTime nextDomainWaitEnd() {
         return byDomainWait.isEmpty()
-                ? Long.MAX_VALUE
-                : byDomainWait.first().domainWait().endMillis();
+                ? ClusterTime.NEVER
+                : byDomainWait.first().domainWait().end();
     }
 
-    /**
-     * Moves the jobs whose wait for few domains is over to other classes, and returns whether there were any.
-     *
-     * @param isHead tells by its uid whether a job has a backfill reservation
-     */
-    public boolean endDomainWaits(long clusterMillis, Predicate<String> isHead) {
-        boolean ended = false;
-        while (!byDomainWait.isEmpty() && nextDomainWaitEndMillis() <= clusterMillis) {
-            String uid = byDomainWait.first().job().getUid();
-            put(named(uid).orElseThrow().job(), clusterMillis);
-            ended = true;
-            if (isHead.test(uid)) {
-                // Other nodes may now give it an earlier start.
-                tracker.released();
-            }
+    /** Moves the jobs whose wait for few domains is over to other classes. */
+    public void endDomainWaits(ClusterTime now) {
+        while (!byDomainWait.isEmpty() && !nextDomainWaitEnd().isAfter(now)) {
+            put(named(byDomainWait.first().job().getUid()).orElseThrow().job(), now);
         }
-        return ended;
     }
 
     /** Removes the jobs that are planned to start, and returns their complete placements. */
@@ -372,16 +357,16 @@ public final class PendingJobs {
         return gangs;
     }
 
-    /** Removes a job, and returns whether it was queued. */
-    public boolean remove(String uid) {
+    /** Removes a job, if it is queued. */
+    public void remove(String uid) {
         Entry entry = byUid.get(uid);
         if (entry == null) {
-            return false;
+            return;
         }
+        tracker.memory().changed(Change.QUEUED_JOB);
         byUid = byUid.minus(uid);
         remove(entry);
         Objects.requireNonNullElse(alternatives.remove(uid), List.<Entry>of()).forEach(this::remove);
-        return true;
     }
 
     private void remove(Entry entry) {
@@ -391,11 +376,13 @@ public final class PendingJobs {
         queue.remove(entry.id());
         entry.requests().remove(JobFacts.shortestLimit(entry.job()), entry.alternative());
         if (--entry.limited().jobs == 0) {
-            byAccounts.remove(entry.limited().key);
+            byAccounts.remove(entry.limited().id);
+            tracker.memory().forget(entry.limited());
         }
         if (entry.requests().isEmpty()) {
-            classes.remove(entry.requests().key);
+            classes.remove(entry.requests().traits);
             withChannel.remove(entry.requests());
+            tracker.memory().forget(entry.requests());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -17,18 +18,18 @@ import java.util.stream.Collectors;
 public final class SuspectNodes {
     private SuspectNodes() {}
 
-    /** Returns the nodes that a pending job waits to avoid at this cluster time. */
-    static Set<String> at(Job job, long clusterMillis) {
-        return clusterMillis < untilMillis(job) ? named(job, SuspectNodes::isSuspect) : Set.of();
+    /** Returns the nodes that a pending job waits to avoid at this time. */
+    static Set<String> at(Job job, ClusterTime now) {
+        return until(job).isAfter(now) ? named(job, SuspectNodes::isSuspect) : Set.of();
     }
 
-    /** Returns the cluster time at which the job stops waiting for other nodes, or 0 if it does not wait. */
-    public static long untilMillis(Job job) {
+    /** Returns when the job stops waiting for other nodes, or zero if it does not wait. */
+    public static ClusterTime until(Job job) {
         JobStatus status = job.getStatus();
         return status.getNotBeforeMillis() != 0
                         && status.getFailedNodesList().stream().anyMatch(SuspectNodes::isSuspect)
-                ? status.getNotBeforeMillis() + JobLimits.OTHER_NODES_WAIT_MILLIS_MAX
-                : 0;
+                ? new ClusterTime(status.getNotBeforeMillis()).plus(JobLimits.OTHER_NODES_WAIT_MILLIS_MAX)
+                : ClusterTime.ZERO;
     }
 
     /** Returns the nodes onto which a running gang does not grow, since a failure there would stop all of it. */

@@ -12,6 +12,7 @@ import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.DataSetNodes;
 import io.surestate.scheduler.cluster.claim.GrowthParts;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.preemption.PreemptionRights.Extent;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -56,10 +57,10 @@ final class ClaimSearch {
         this.least = least;
         this.usage = usage;
         boolean grows = claimant.kind() == Claimant.Kind.GROWTH;
-        boolean yields = tracker.rules().isPreemptible(job);
+
         this.byClass = !grows && tracker.rules().preempts(job);
         this.byPriority = !grows && PreemptionRights.preemptsByPriority(tracker, job);
-        this.levelsWithRoom = yields ? List.of() : usage.levelsWithRoom(job.getTenant(), least);
+        this.levelsWithRoom = new GuaranteedQuota(tracker, usage).levelsWithRoom(job, least);
     }
 
     /** Returns whether the claimant has any right to preempt. */

@@ -1,13 +1,19 @@
 package io.surestate.scheduler.cluster.preemption;
 
+import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
+import io.surestate.scheduler.cluster.memory.Memory;
+import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Remembers the claimants for which there were no victims, and gives each turn a budget of further failures. Each release voids what it
- * knows, so the first claimants are searched again in every turn, and the others in rounds. Not thread-safe.
+ * Knows the claimants for which there were no victims, and gives each turn a budget of further failures. The {@link Memory} keeps a
+ * failure only briefly, so the first claimants are searched again in most turns, and the others in rounds. Not thread-safe.
  */
 final class FailedClaims {
     private static final int FAILURES_MIN = 8;
@@ -15,73 +21,78 @@ final class FailedClaims {
     /** A search costs time in proportion to the nodes. */
     private static final int NODE_VISITS_MAX = 8_192;
 
-    private final UsageTracker tracker;
-    private final Map<Object, Failure> byClaimant = new LinkedHashMap<>();
+    private static final Key<Claimants, Failure> NO_VICTIMS = new Key<>(Dependency.RESERVATIONS);
 
-    private Object reserved = List.of();
-    private int failures;
-    private boolean unfinished;
+    /** Claimants that differ only in priority and time limit. */
+    sealed interface Claimants {}
+
+    /** @param holder is the uid of a job for which something is reserved. It may use more than the others */
+    record Queued(LimitedRequest jobs, Optional<String> holder) implements Claimants {}
+
+    record Restarting(String uid) implements Claimants {}
+
+    record Growing(String uid, long generation, boolean waitsForDomain, List<OpenNodes.Kept> kept)
+            implements Claimants {}
 
     /** No job of at most this priority and at least this time limit has victims. */
-    private record Failure(long atRelease, int priority, long limit) {}
+    private record Failure(int priority, long limit) {}
+
+    private final UsageTracker tracker;
+
+    /** Holds the failures of this round, whether they still hold or not. */
+    private final Map<Claimants, Failure> round = new LinkedHashMap<>();
+
+    private int failures;
+    private boolean unfinished;
 
     FailedClaims(UsageTracker tracker) {
         this.tracker = tracker;
     }
 
-    /** @param kept identifies what is reserved for queued jobs, and a change of it voids the failures as a release does */
-    void beginTurn(Object kept) {
-        if (!reserved.equals(kept)) {
-            reserved = kept;
-            byClaimant.replaceAll((claimant, failure) -> new Failure(
-                    Math.min(failure.atRelease(), tracker.releaseCount() - 1), failure.priority(), failure.limit()));
-        }
+    void beginTurn() {
         if (!isSpent()) {
-            // The last round is complete.
-            byClaimant.values().removeIf(failure -> failure.atRelease() < tracker.releaseCount());
+            round.clear();
         }
         failures = 0;
         unfinished = false;
     }
 
-    /** Returns the shortest time limit from which the claimant's jobs of this priority are not searched in this turn. */
-    long skippedFromMillis(Object claimant, int priority) {
-        Failure failure = byClaimant.get(claimant);
-        if (failure == null || priority > failure.priority()) {
-            return Long.MAX_VALUE;
-        }
-        boolean current = failure.atRelease() == tracker.releaseCount();
-        boolean waitsForRound = !current && failures >= FAILURES_MIN / 2;
-        unfinished |= waitsForRound;
-        return current || waitsForRound ? failure.limit() : Long.MAX_VALUE;
+    /** Returns the shortest time limit from which the claimants of this priority are not searched in this turn. */
+    long skippedFromMillis(Claimants claimants, int priority) {
+        Optional<Failure> known = tracker.memory().find(NO_VICTIMS, claimants);
+        Optional<Failure> failure = known.or(
+                        () -> Optional.ofNullable(failures >= FAILURES_MIN / 2 ? round.get(claimants) : null))
+                .filter(some -> priority <= some.priority());
+        unfinished |= failure.isPresent() && known.isEmpty();
+        return failure.map(Failure::limit).orElse(Long.MAX_VALUE);
     }
 
-    void failed(Object claimant, int priority, long limit) {
+    void failed(Claimants claimants, int priority, long limit) {
         failures++;
-        byClaimant.put(claimant, new Failure(tracker.releaseCount(), priority, limit));
+        record(claimants, new Failure(priority, limit));
     }
 
-    /** Lets a claimant's present failure, if it has one, count for others that may use no more than it. */
-    void share(Object claimant, Object others) {
-        Failure failure = byClaimant.get(claimant);
-        if (failure != null && failure.atRelease() == tracker.releaseCount()) {
-            byClaimant.put(others, failure);
-        }
+    /** Lets a present failure, if there is one, count for others that may use no more. */
+    void share(Claimants claimants, Claimants others) {
+        tracker.memory().find(NO_VICTIMS, claimants).ifPresent(failure -> record(others, failure));
     }
 
     /** Records a failure that cost no search. */
-    void hasNoRights(Object claimant, int priority) {
-        byClaimant.put(claimant, new Failure(tracker.releaseCount(), priority, 0));
+    void hasNoRights(Claimants claimants, int priority) {
+        record(claimants, new Failure(priority, 0));
+    }
+
+    private void record(Claimants claimants, Failure failure) {
+        tracker.memory().put(NO_VICTIMS, claimants, failure);
+        round.put(claimants, failure);
     }
 
     /** Returns whether this turn has had all its failures. */
     boolean isSpent() {
-        return failures >= failuresMax();
-    }
-
-    private int failuresMax() {
-        return Math.max(
-                FAILURES_MIN, NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
+        return failures
+                >= Math.max(
+                        FAILURES_MIN,
+                        NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
     }
 
     /** Returns whether this turn has left claimants untried. */

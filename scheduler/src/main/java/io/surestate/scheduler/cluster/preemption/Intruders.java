@@ -4,9 +4,9 @@ import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
-import io.surestate.api.v1.Job;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.statemachine.state.ClusterState;
@@ -47,12 +47,13 @@ final class Intruders {
                             .allocations()
                             .add(allocation));
         }
-        long soon = calendar.now() - state.meta().getWallOffsetMillis() + EXPIRING_MILLIS;
+        ClusterTime soon = ClusterTime.at(calendar.now() + EXPIRING_MILLIS, state);
         List<GangPlacement> gangs = new ArrayList<>();
         int evictions = 0;
         for (Map.Entry<String, Intruder> intruder : intruders.entrySet()) {
             Optional<JobEntry> victim = state.job(intruder.getKey())
-                    .filter(entry -> RunningGang.isStoppable(entry.job()) && !expiresBy(entry.job(), soon));
+                    .filter(entry -> RunningGang.isStoppable(entry.job())
+                            && ClusterTime.expiryOf(entry.job()).isAfter(soon));
             if (victim.isEmpty()) {
                 continue;
             }
@@ -72,9 +73,5 @@ final class Intruders {
             }
         }
         return gangs;
-    }
-
-    private static boolean expiresBy(Job job, long clusterMillis) {
-        return job.getStatus().getExpiresMillis() != 0 && job.getStatus().getExpiresMillis() <= clusterMillis;
     }
 }

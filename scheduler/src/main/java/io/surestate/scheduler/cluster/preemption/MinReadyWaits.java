@@ -4,6 +4,7 @@ import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
@@ -28,7 +29,7 @@ final class MinReadyWaits {
                                 JobFacts.startedAt(claimant),
                                 status.getReleasedMillis(),
                                 claimant.getSpec().getNotBeforeMillis(),
-                                eligible == 0 ? 0 : eligible + state.meta().getWallOffsetMillis())
+                                eligible == 0 ? 0 : new ClusterTime(eligible).timestamp(state))
                         .max()
                         .orElseThrow());
     }

@@ -11,8 +11,8 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
@@ -100,11 +100,9 @@ public final class PreemptionObstacles {
             this.job = claimant.job();
             this.now = now;
             this.least = least;
-            this.levels = tracker.rules().isPreemptible(job)
-                    ? List.of()
-                    : tracker.usage().levelsWithRoom(job.getTenant(), least);
+            this.levels = new GuaranteedQuota(tracker).levelsWithRoom(job, least);
             this.claimant = claimant;
-            this.open = new OpenNodes(tracker, tracker.calendar(now), BackfillReservations.NONE, List.of(), List.of());
+            this.open = OpenNodes.at(tracker, now);
         }
 
         Optional<Obstacle> find() {

@@ -8,6 +8,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -108,13 +109,11 @@ final class PreemptionPlan {
 
     /** Returns the timestamp at which all of these running gangs have had their minimum run time, or reached their time limit. */
     long protectedUntil(Predicate<RunningGang> some) {
-        long offset = tracker.state().meta().getWallOffsetMillis();
+
         return running.stream()
                 .filter(some)
-                .mapToLong(gang -> {
-                    long expires = gang.job.getStatus().getExpiresMillis();
-                    return expires == 0 ? gang.protectedUntil : Math.min(gang.protectedUntil, expires + offset);
-                })
+                .mapToLong(gang -> Math.min(
+                        gang.protectedUntil, ClusterTime.expiryOf(gang.job).timestamp(tracker.state())))
                 .max()
                 .orElse(0);
     }

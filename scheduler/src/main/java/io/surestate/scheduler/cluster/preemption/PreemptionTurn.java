@@ -1,19 +1,21 @@
 package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.api.quota.Quantities;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.scheduler.cluster.backfill.DeferredReclaims;
 import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.JobFailure;
+import io.surestate.scheduler.cluster.pending.Feasibility;
 import io.surestate.scheduler.cluster.pending.LimitedRequest;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
-import io.surestate.scheduler.cluster.pending.RequestClass;
+import io.surestate.scheduler.cluster.preemption.FailedClaims.Claimants;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.queue.JobRange;
 import io.surestate.scheduler.queue.QueueVisitor;
@@ -22,6 +24,7 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -45,9 +47,8 @@ final class PreemptionTurn implements QueueVisitor {
     private final NodeSignals signals;
     private final PendingJobs pending;
     private final FailedClaims failed;
-    private final DeferredReclaims deferred;
-    private final Supplier<PreemptionPlan> planning;
-    private final BiConsumer<Job, Map<String, Integer>> blocked;
+    private final Preemptor preemptor;
+    private final GuaranteedQuota guaranteed;
     private final FairShare shares;
     private final Set<String> uids = new LinkedHashSet<>();
     private final List<PlannedGang> started = new ArrayList<>();
@@ -61,58 +62,77 @@ final class PreemptionTurn implements QueueVisitor {
     private long searches;
     private boolean full;
 
-    /**
-     * @param planning begins the plan, which costs time, once a claimant has a right to preempt
-     * @param blocked takes each job that was tried, with the replicas for which it waits
-     */
-    PreemptionTurn(
-            OpenNodes open,
-            NodeSignals signals,
-            PendingJobs pending,
-            FailedClaims failed,
-            DeferredReclaims deferred,
-            Supplier<PreemptionPlan> planning,
-            BiConsumer<Job, Map<String, Integer>> blocked) {
+    PreemptionTurn(Preemptor preemptor, OpenNodes open, NodeSignals signals, FailedClaims failed) {
+        this.preemptor = preemptor;
         this.tracker = open.tracker();
+        this.guaranteed = new GuaranteedQuota(tracker);
         this.open = open;
         this.signals = signals;
-        this.pending = pending;
+        this.pending = preemptor.pending();
         this.failed = failed;
-        this.deferred = deferred;
-        this.planning = planning;
-        this.blocked = blocked;
         this.shares = pending.fairShare(open.calendar().now());
-        failed.beginTurn(open.kept());
+        failed.beginTurn();
         open.holders()
                 .flatMap(job -> pending.named(job.getUid()).stream())
                 .forEach(entry -> holders.put(entry.job().getUid(), entry));
     }
 
+    /** A gang starts on its suspect nodes again within seconds unless others are free, so it stops no job to avoid them. */
+    void offerRestart(JobEntry entry) {
+        Job job = entry.job();
+        if (job.getStatus().getRestart().getSuspectNodesCount() == 0 && acceptsMore() && mayPreempt(job.getTenant())) {
+            List<Allocation> kept = List.copyOf(tracker.state().nominatedFor(job.getUid()));
+            offer(
+                    new FailedClaims.Restarting(job.getUid()),
+                    job,
+                    () -> Claimant.replacing(tracker, job, kept),
+                    Claimant.leastTask(tracker, job),
+                    any -> true);
+        }
+    }
+
+    /** @param delayed whether the gang must not yet take what is free */
+    void offerGrowth(JobEntry entry, boolean delayed) {
+        Job job = entry.job();
+        if (acceptsMore()) {
+            offer(
+                    new FailedClaims.Growing(
+                            job.getUid(),
+                            job.getGeneration(),
+                            open.domainWait(job).isActive(),
+                            open.kept()),
+                    job,
+                    () -> Claimant.growing(tracker, entry, open.calendar().now()),
+                    Claimant.leastTask(tracker, job),
+                    found -> !delayed || !found.victims().gangs().isEmpty());
+        }
+    }
+
     /** Offers the jobs for which a pass has found no room, in the order of the queue. */
     void offerBlockedJobs() {
-        offerQueue(limited -> isBlocked(limited) && mayPreempt(limited.key.requests()));
+        offerQueue(limited -> isBlocked(limited)
+                && (outranksOthers(limited.requests().tenant()) || guaranteed.hasRoomToStart(limited.requests())));
     }
 
     /** Offers these tenants' jobs that are within a guarantee, in the order of the queue. */
     void offerGuaranteedJobs(Predicate<String> tenants) {
         offerQueue(
-                limited -> tenants.test(limited.key.requests().tenant()) && isWithinGuarantee(limited.key.requests()));
+                limited -> tenants.test(limited.requests().tenant()) && guaranteed.hasRoomToStart(limited.requests()));
     }
 
     private void offerQueue(Predicate<LimitedRequest> jobs) {
-        offered = jobs.and(limited -> limited.key.requests().infeasibleAtInventory != tracker.inventoryChangeCount());
+        offered = jobs.and(limited -> !Feasibility.isKnownInfeasible(tracker, limited.requests()));
         pending.queue().offer(open.calendar().now(), shares, this::mayPreempt, this);
     }
 
     /** Returns whether any job of the tenant could have a right to preempt. */
-    boolean mayPreempt(String tenant) {
+    private boolean mayPreempt(String tenant) {
+        return outranksOthers(tenant) || guaranteed.isUnused(tenant);
+    }
+
+    private boolean outranksOthers(String tenant) {
         return tracker.rules().hasPreemption()
-                || tracker.tree().member(tenant).tenant().getPreemptLowerPriority()
-                || tracker.tree().ancestry(tenant).stream()
-                        .anyMatch(member -> member.guaranteed().entrySet().stream()
-                                .anyMatch(amount ->
-                                        tracker.usage().total(member.name()).clamped(amount.getKey())
-                                                < amount.getValue()));
+                || tracker.tree().member(tenant).tenant().getPreemptLowerPriority();
     }
 
     private TenantUsage usage() {
@@ -127,7 +147,7 @@ final class PreemptionTurn implements QueueVisitor {
         if (!offered.test(limited)) {
             return JobRange.ALL;
         }
-        long from = failed.skippedFromMillis(limited, priority);
+        long from = failed.skippedFromMillis(new FailedClaims.Queued(limited, Optional.empty()), priority);
         List<Job> untried = holders.values().stream()
                 .filter(entry -> from != Long.MAX_VALUE && entry.limited().equals(limited))
                 .filter(entry -> failed.skippedFromMillis(key(entry), priority) > JobFacts.limit(entry.job()))
@@ -137,26 +157,15 @@ final class PreemptionTurn implements QueueVisitor {
                 && untried.stream().noneMatch(job -> range.mayHave(JobFacts.limit(job), JobFacts.queuedSince(job)));
     }
 
-    private Object key(PendingJobs.Entry entry) {
-        String uid = entry.job().getUid();
-        return holders.containsKey(uid) ? List.of(entry.limited(), uid) : entry.limited();
+    private Claimants key(PendingJobs.Entry entry) {
+        return new FailedClaims.Queued(
+                entry.limited(), Optional.of(entry.job().getUid()).filter(holders::containsKey));
     }
 
     /** A job that a class limit holds back may share that limit with jobs that it can preempt. */
     private static boolean isBlocked(LimitedRequest limited) {
-        return limited.violation().isPresent() || limited.key.requests().lastFailure != null;
-    }
-
-    private boolean mayPreempt(RequestClass requests) {
-        return tracker.rules().hasPreemption()
-                || tracker.tree().member(requests.tenant()).tenant().getPreemptLowerPriority()
-                || isWithinGuarantee(requests);
-    }
-
-    private boolean isWithinGuarantee(RequestClass requests) {
-        return !tracker.usage()
-                .levelsWithRoom(requests.tenant(), requests.request(tracker))
-                .isEmpty();
+        return limited.violation().isPresent()
+                || limited.requests().lastFailure().isPresent();
     }
 
     @Override
@@ -172,7 +181,7 @@ final class PreemptionTurn implements QueueVisitor {
                 entry.requests().request(tracker),
                 any -> true);
         if (gang.isEmpty() && holders.containsKey(entry.job().getUid())) {
-            failed.share(key(entry), entry.limited());
+            failed.share(key(entry), new FailedClaims.Queued(entry.limited(), Optional.empty()));
         }
         gang.ifPresent(placed -> {
             started.add(new PlannedGang(job, placed));
@@ -186,16 +195,16 @@ final class PreemptionTurn implements QueueVisitor {
     /**
      * Adds a claimant to the plan if it has victims.
      *
-     * @param key is equal for claimants that differ only in priority and time limit
+     *
      * @param least is what it takes at least
      */
-    Optional<GangPlacement> offer(
-            Object key, Job job, Supplier<Claimant> request, Quantities least, Predicate<Preemption> wanted) {
+    private Optional<GangPlacement> offer(
+            Claimants key, Job job, Supplier<Claimant> request, Quantities least, Predicate<Preemption> wanted) {
         return JobFailure.attribute(job, () -> offer(key, request.get(), least, wanted));
     }
 
     private Optional<GangPlacement> offer(
-            Object key, Claimant claimant, Quantities least, Predicate<Preemption> wanted) {
+            Claimants key, Claimant claimant, Quantities least, Predicate<Preemption> wanted) {
         Job job = claimant.job();
         int priority = tracker.rules().priority(job);
         if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis()) || gainsGuarantee(job, least)) {
@@ -206,7 +215,8 @@ final class PreemptionTurn implements QueueVisitor {
             failed.hasNoRights(key, priority);
             return Optional.empty();
         }
-        PreemptionPlan begun = plan.orElseGet(planning);
+        PreemptionPlan begun =
+                plan.orElseGet(() -> preemptor.beginPlan(open.calendar().now()));
         plan = Optional.of(begun);
         if (!begun.isCurrentFor(job, open)) {
             full = true;
@@ -215,13 +225,16 @@ final class PreemptionTurn implements QueueVisitor {
         Optional<Preemption> found =
                 search.find(begun).filter(wanted).map(mildest -> search.nearData(begun, mildest, signals));
         searches += search.searches();
-        blocked.accept(job, found.isPresent() ? Collections.emptyMap() : search.shortfalls());
+        preemptor.block(
+                job,
+                found.isPresent() ? Collections.emptyMap() : search.shortfalls(),
+                open.calendar().now());
         if (found.isPresent() && begun.add(claimant, found.get())) {
             return Optional.of(added(job, begun.gangs()));
         }
         full = found.isPresent() && !begun.gangs().isEmpty();
         if (!full) {
-            deferred.found(job.getUid(), search.deferred(begun));
+            preemptor.defer(job, search.deferred(begun));
             failed.failed(
                     key,
                     priority,
@@ -234,9 +247,9 @@ final class PreemptionTurn implements QueueVisitor {
 
     /** A job that comes within a guarantee only through the victims of this plan waits for the next, since the queue may have skipped it. */
     private boolean gainsGuarantee(Job job, Quantities least) {
-        return !tracker.usage()
-                .levelsWithRoom(job.getTenant(), least)
-                .containsAll(usage().levelsWithRoom(job.getTenant(), least));
+        return !guaranteed
+                .levelsWithRoom(job, least)
+                .containsAll(new GuaranteedQuota(tracker, usage()).levelsWithRoom(job, least));
     }
 
     private GangPlacement added(Job job, List<GangPlacement> gangs) {
@@ -258,6 +271,11 @@ final class PreemptionTurn implements QueueVisitor {
     @Override
     public boolean acceptsMore() {
         return !full && !failed.isSpent();
+    }
+
+    /** Returns whether it has left claimants untried. */
+    boolean isUnfinished() {
+        return failed.isUnfinished();
     }
 
     /** Returns the gangs of the plan, and takes those that start out of the queue. */

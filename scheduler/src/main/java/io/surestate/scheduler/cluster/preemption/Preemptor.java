@@ -1,13 +1,14 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.cluster.backfill.DeferredReclaims;
-import io.surestate.scheduler.cluster.claim.Claimant;
+import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
+import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.view.FutureViews;
@@ -19,32 +20,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
- * Preempts gangs for advance reservations, to reclaim guaranteed quota, by priority within a tenant, and by class. A {@link PreemptionTurn}
- * goes through the claimants, {@link PreemptionRights} says what each may take, and {@link VictimSearch} chooses among that. Not thread-safe.
+ * Preempts gangs for advance reservations, to reclaim guaranteed quota, by priority within a tenant, and by class. It knows when its next
+ * turn is. A {@link PreemptionTurn} goes through the claimants, {@link ClaimSearch} tries the {@link PreemptionRights} of each, and {@link
+ * VictimSearch} chooses among what those allow. Not thread-safe.
  */
 public final class Preemptor {
+    /** While jobs keep starting, preemption gets a turn this often. It also waits so long after a turn in vain. */
+    private static final long INTERVAL_MILLIS = 500;
+
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final RunningGangs running;
     private final DeferredReclaims deferred;
     private final FailedClaims failedStarts;
     private final FailedClaims failedGrowth;
-    private final DefaultScheduler withAll = DefaultScheduler.probing();
-    private final DefaultScheduler withSome = DefaultScheduler.probing();
+    private final DefaultScheduler withAll;
+    private final DefaultScheduler withSome;
+
     private Optional<FutureViews> views = Optional.empty();
     private BlockedPreemptions blocked = BlockedPreemptions.NONE;
-    private long protectedUntil = Long.MAX_VALUE;
-    private long blockedUntil = Long.MAX_VALUE;
-
-    /**
-     * The result of a turn.
-     *
-     * @param unfinished whether it left claimants untried
-     */
-    public record Turn(List<GangPlacement> gangs, boolean unfinished) {}
+    private ClusterTime notBefore = ClusterTime.ZERO;
+    private ClusterTime dueAt = ClusterTime.NEVER;
 
     public Preemptor(UsageTracker tracker, PendingJobs pending, DeferredReclaims deferred) {
         this.deferred = deferred;
@@ -53,84 +51,63 @@ public final class Preemptor {
         this.running = new RunningGangs(tracker);
         this.failedStarts = new FailedClaims(tracker);
         this.failedGrowth = new FailedClaims(tracker);
+        this.withAll = tracker.probing();
+        this.withSome = tracker.probing();
     }
 
-    public BlockedPreemptions blocked() {
-        return blocked;
-    }
-
-    /** Forgets that the job's preemption is blocked. */
-    public void forget(String uid) {
-        blocked = blocked.without(uid);
-        deferred.found(uid, Optional.empty());
-    }
-
-    /** Returns the timestamp at which the next minimum run time or wait for {@code minReady} ends that may be in a claimant's way, or {@link Long#MAX_VALUE}. */
-    public long protectedUntil() {
-        return Math.min(protectedUntil, blockedUntil);
-    }
-
-    /** Has all claimants searched again if such a time has ended by this timestamp. */
-    public void endProtection(long now) {
-        if (protectedUntil() <= now) {
-            protectedUntil = Long.MAX_VALUE;
-            blockedUntil = Long.MAX_VALUE;
-            tracker.released();
+    /** Asks for a turn, after a change that may have made a preemption possible. */
+    public void reconsider(ClusterTime now) {
+        if (!tracker.tree().created().isEmpty()
+                || tracker.rules().hasPreemption()
+                || !tracker.state().policy().reservations().isEmpty()) {
+            dueAt = dueAt.min(notBefore.max(now));
         }
     }
 
-    /** Evicts the jobs of other tenants from the nodes of windows that have begun. */
-    public List<GangPlacement> clearReservedNodes(ReservationCalendar calendar) {
-        DisruptionBudgets budgets = new DisruptionBudgets(tracker.state());
-        List<GangPlacement> gangs = Intruders.evict(tracker, calendar, budgets);
-        blocked = blocked.with(BlockedPreemptions.RESERVATIONS, budgets.shortfalls());
-        if (!budgets.shortfalls().isEmpty()) {
-            calendar.active().forEach(window -> blockUntil(MinReadyWaits.end(tracker.state(), window), calendar.now()));
+    /** Returns when the next turn is, or {@link ClusterTime#NEVER} if none is wanted. */
+    public ClusterTime dueAt() {
+        return dueAt;
+    }
+
+    /** Returns whether starts have kept it from its turn for a whole interval. */
+    public boolean isOverdue(ClusterTime now) {
+        return !dueAt.plus(INTERVAL_MILLIS).isAfter(now);
+    }
+
+    /** Waits an interval, because the ledger has refused a plan. */
+    public void backOff(ClusterTime now) {
+        schedule(now.plus(INTERVAL_MILLIS), false);
+    }
+
+    private void schedule(ClusterTime next, boolean wanted) {
+        notBefore = next;
+        dueAt = wanted || !dueAt.equals(ClusterTime.NEVER) ? next : dueAt;
+    }
+
+    /**
+     * Takes the turn that is due. It evicts the jobs of other tenants from the nodes of windows that have begun. Otherwise it makes room
+     * for the first of these gangs that lack tasks for a restart in place, or else for queued jobs.
+     */
+    public List<GangPlacement> forStarts(OpenNodes open, NodeSignals signals, List<JobEntry> restarting) {
+        dueAt = ClusterTime.NEVER;
+        List<GangPlacement> evictions = clearReservedNodes(open.calendar());
+        if (!evictions.isEmpty()) {
+            schedule(open.now(), true);
+            return evictions;
         }
+        PreemptionTurn turn = new PreemptionTurn(this, open, signals, failedStarts);
+        restarting.forEach(turn::offerRestart);
+        turn.offerBlockedJobs();
+        List<GangPlacement> gangs = finish(turn, open);
+        schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
         return gangs;
     }
 
-    private void block(Job job, Map<String, Integer> shortfalls, long now) {
-        blocked = blocked.with(job.getUid(), shortfalls);
-        if (!shortfalls.isEmpty()) {
-            blockUntil(MinReadyWaits.end(tracker.state(), job), now);
-        }
-    }
-
-    private void blockUntil(long end, long now) {
-        if (end > now) {
-            blockedUntil = Math.min(blockedUntil, end);
-        }
-    }
-
-    /** Makes room for the first of these gangs that lack tasks for a restart in place, or else for queued jobs. */
-    public Turn forStarts(OpenNodes open, NodeSignals signals, List<JobEntry> restarting) {
-        PreemptionTurn turn = turn(open, signals, failedStarts);
-        for (JobEntry entry : restarting) {
-            Job job = entry.job();
-            List<Allocation> kept = List.copyOf(tracker.state().nominatedFor(job.getUid()));
-            // A gang starts on its suspect nodes again within seconds unless others are free, so it stops no job to
-            // avoid them.
-            if (job.getStatus().getRestart().getSuspectNodesCount() == 0
-                    && turn.acceptsMore()
-                    && turn.mayPreempt(job.getTenant())) {
-                turn.offer(
-                        job.getUid(),
-                        job,
-                        () -> Claimant.replacing(tracker, job, kept),
-                        Claimant.leastTask(tracker, job),
-                        any -> true);
-            }
-        }
-        turn.offerBlockedJobs();
-        return new Turn(turn.finish(), failedStarts.isUnfinished());
-    }
-
     /** Places or makes room for these tenants' queued jobs that are within a guarantee, also for those that no pass has tried. */
-    public Turn forGuaranteedStarts(OpenNodes open, NodeSignals signals, Predicate<String> tenants) {
-        PreemptionTurn turn = turn(open, signals, failedStarts);
+    public List<GangPlacement> forGuaranteedStarts(OpenNodes open, NodeSignals signals, Predicate<String> tenants) {
+        PreemptionTurn turn = new PreemptionTurn(this, open, signals, failedStarts);
         turn.offerGuaranteedJobs(tenants);
-        return new Turn(turn.finish(), failedStarts.isUnfinished());
+        return finish(turn, open);
     }
 
     /**
@@ -138,52 +115,72 @@ public final class Preemptor {
      *
      * @param delayed tells by its uid whether a gang must not yet take what is free
      */
-    public Turn forGrowth(Supplier<OpenNodes> open, List<JobEntry> growing, Predicate<String> delayed) {
-        List<JobEntry> owed = growing.stream()
-                .filter(entry -> Claimant.mayGrowWithinGuarantee(tracker, entry.job()))
-                .toList();
-        if (owed.isEmpty()) {
-            return new Turn(List.of(), false);
-        }
-        OpenNodes nodes = open.get();
-        PreemptionTurn turn = turn(nodes, NodeSignals.NONE, failedGrowth);
-        for (JobEntry entry : owed) {
-            Job job = entry.job();
-            if (turn.acceptsMore()) {
-                turn.offer(
-                        List.of(
-                                job.getUid(),
-                                job.getGeneration(),
-                                nodes.domainWait(job).isActive()),
-                        job,
-                        () -> Claimant.growing(tracker, entry, nodes.calendar().now()),
-                        Claimant.leastTask(tracker, job),
-                        found -> !found.victims().gangs().isEmpty() || !delayed.test(job.getUid()));
-            }
-        }
-        return new Turn(turn.finish(), failedGrowth.isUnfinished());
+    public List<GangPlacement> forGrowth(OpenNodes open, List<JobEntry> growing, Predicate<String> delayed) {
+        PreemptionTurn turn = new PreemptionTurn(this, open, NodeSignals.NONE, failedGrowth);
+        growing.forEach(
+                entry -> turn.offerGrowth(entry, delayed.test(entry.job().getUid())));
+        return finish(turn, open);
     }
 
-    private PreemptionTurn turn(OpenNodes open, NodeSignals signals, FailedClaims failed) {
-        return new PreemptionTurn(
-                open,
-                signals,
-                pending,
-                failed,
-                deferred,
-                () -> plan(open.calendar().now()),
-                (job, shortfalls) -> block(job, shortfalls, open.calendar().now()));
+    private List<GangPlacement> finish(PreemptionTurn turn, OpenNodes open) {
+        List<GangPlacement> gangs = turn.finish();
+        if (!gangs.isEmpty()) {
+            schedule(open.now(), true);
+        } else if (turn.isUnfinished()) {
+            dueAt = dueAt.min(open.now().plus(INTERVAL_MILLIS));
+        }
+        return gangs;
     }
 
-    private PreemptionPlan plan(long now) {
+    private List<GangPlacement> clearReservedNodes(ReservationCalendar calendar) {
+        DisruptionBudgets budgets = new DisruptionBudgets(tracker.state());
+        List<GangPlacement> gangs = Intruders.evict(tracker, calendar, budgets);
+        blocked = blocked.with(BlockedPreemptions.RESERVATIONS, budgets.shortfalls());
+        if (!budgets.shortfalls().isEmpty()) {
+            calendar.active()
+                    .forEach(window -> protectionEnds(MinReadyWaits.end(tracker.state(), window), calendar.now()));
+        }
+        return gangs;
+    }
+
+    PendingJobs pending() {
+        return pending;
+    }
+
+    /** Begins a plan at this timestamp, which costs time in proportion to the running gangs. */
+    PreemptionPlan beginPlan(long now) {
         List<RunningGang> gangs = running.list(now);
-        protectedUntil = gangs.stream()
-                .mapToLong(gang -> gang.protectedUntil)
-                .filter(until -> until > now)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        FutureViews next = new FutureViews(tracker.state(), tracker.nodes(), List.of(), true, Set.of(), views);
-        views = Optional.of(next);
-        return new PreemptionPlan(tracker, gangs, next, withAll, withSome);
+        gangs.forEach(gang -> protectionEnds(gang.protectedUntil, now));
+        views = Optional.of(new FutureViews(tracker.state(), tracker.nodes(), List.of(), true, Set.of(), views));
+        return new PreemptionPlan(tracker, gangs, views.get(), withAll, withSome);
+    }
+
+    /** Records the replicas for which a job's preemption waits at this timestamp, which may be none. */
+    void block(Job job, Map<String, Integer> shortfalls, long now) {
+        blocked = blocked.with(job.getUid(), shortfalls);
+        if (!shortfalls.isEmpty()) {
+            protectionEnds(MinReadyWaits.end(tracker.state(), job), now);
+        }
+    }
+
+    /** Records the nodes that a job can reclaim after a minimum run time, if there are any. */
+    void defer(Job job, Optional<BackfillReservation> reclaim) {
+        deferred.found(job.getUid(), reclaim);
+    }
+
+    private void protectionEnds(long end, long now) {
+        if (end > now && end < tracker.memory().expectedAt(Change.PROTECTION)) {
+            tracker.memory().expect(Change.PROTECTION, end);
+        }
+    }
+
+    public BlockedPreemptions blocked() {
+        return blocked;
+    }
+
+    /** Forgets a job that is no longer queued. */
+    public void forget(String uid) {
+        blocked = blocked.without(uid);
+        deferred.found(uid, Optional.empty());
     }
 }

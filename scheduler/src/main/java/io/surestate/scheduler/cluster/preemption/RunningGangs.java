@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster.preemption;
 
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.JobEntry;
@@ -11,13 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the gangs that could be preempted. It computes again only what has changed since the last list. Not thread-safe. */
 final class RunningGangs {
+    private static final Key<Void, Listed> LAST_LIST = new Key<>(Dependency.INVENTORY);
+
     private final UsageTracker tracker;
-    private Map<String, Root> byRoot = Collections.emptyMap();
-    private Map<String, Divided> byUid = Collections.emptyMap();
-    private long listedAtInventory = -1;
+
+    /** The parts of a list, of which the next one reuses those whose jobs and allocations are the same. */
+    private record Listed(Map<String, Root> byRoot, Map<String, Divided> byUid) {}
 
     /** The guarantees below one top-level tenant, with all that they depend on. */
     private record Root(List<UsageTracker.Counted> allocations, List<GangParts> parts, Guarantees guarantees) {}
@@ -31,12 +36,7 @@ final class RunningGangs {
 
     /** Returns the running gangs of the built-in scheduler that can be stopped now, the newest first. */
     List<RunningGang> list(long now) {
-        if (listedAtInventory != tracker.inventoryChangeCount()) {
-            // A change of the tenants or of the accelerator table also counts as one of the inventory.
-            listedAtInventory = tracker.inventoryChangeCount();
-            byRoot = Collections.emptyMap();
-            byUid = Collections.emptyMap();
-        }
+        Listed last = tracker.memory().get(LAST_LIST, () -> new Listed(Collections.emptyMap(), Collections.emptyMap()));
         Map<String, Divided> divided = new LinkedHashMap<>();
         Map<String, Root> roots = new LinkedHashMap<>();
         List<RunningGang> gangs = new ArrayList<>();
@@ -46,15 +46,15 @@ final class RunningGangs {
                     .distinct()
                     .flatMap(uid -> tracker.state().job(uid).stream())
                     .filter(entry -> RunningGang.isStoppable(entry.job()))
-                    .map(entry -> divided.computeIfAbsent(entry.job().getUid(), first -> divide(entry)))
+                    .map(entry -> divided.computeIfAbsent(
+                            entry.job().getUid(), uid -> divide(last.byUid().get(uid), entry)))
                     .toList();
-            Root root = root(name, allocations, own, divided);
+            Root root = root(last.byRoot().get(name), allocations, own, divided);
             roots.put(name, root);
             own.forEach(gang -> gangs.add(new RunningGang(
                     gang.entry().job(), tracker.rules(), gang.parts(), gang.held(), root.guarantees(), now)));
         });
-        byUid = divided;
-        byRoot = roots;
+        tracker.memory().put(LAST_LIST, new Listed(roots, divided));
         gangs.sort(Comparator.comparing(gang -> gang.job.getUid(), Comparator.reverseOrder()));
         return gangs;
     }
@@ -73,12 +73,15 @@ final class RunningGangs {
     }
 
     private Root root(
-            String name, List<UsageTracker.Counted> allocations, List<Divided> gangs, Map<String, Divided> divided) {
+            @Nullable Root known,
+            List<UsageTracker.Counted> allocations,
+            List<Divided> gangs,
+            Map<String, Divided> divided) {
         List<GangParts> parts = gangs.stream()
                 .filter(gang -> gang.held().size() > 1)
                 .map(Divided::parts)
                 .toList();
-        Root known = byRoot.get(name);
+
         if (known != null
                 && known.allocations().equals(allocations)
                 && known.parts().equals(parts)) {
@@ -97,8 +100,7 @@ final class RunningGangs {
 
     /** A job's allocations change only with its entry, except for its spares and their shares of budgets and fabric pools. */
     @SuppressWarnings("ReferenceEquality") // Entries are immutable, and slow to compare.
-    private Divided divide(JobEntry entry) {
-        Divided known = byUid.get(entry.job().getUid());
+    private Divided divide(@Nullable Divided known, JobEntry entry) {
         if (known != null
                 && known.entry() == entry
                 && tracker.state().domains().isEmpty()

@@ -30,22 +30,17 @@ public final class EligibleNodes {
     private final Map<TaskGroup, BitSet> answers = new LinkedHashMap<>();
     private final Map<BitSet, BitSet> instances = new LinkedHashMap<>();
     private Map<String, Empty> nodes = Collections.emptyMap();
-    private long shownAtInventory = -1;
 
     private record Empty(int bit, Object version, NodeRow row) {}
 
-    /** Takes the nodes of this state, unless the number that identifies its inventory is unchanged. */
-    EligibleNodes in(ClusterState state, long inventory) {
-        if (shownAtInventory == inventory) {
-            return this;
-        }
-        shownAtInventory = inventory;
+    /** Takes the nodes of this state, and forgets all answers. */
+    EligibleNodes show(ClusterState state) {
         Map<String, Empty> next = new LinkedHashMap<>();
-        boolean same = true;
+
         for (NodeOffer offer : PlacementViews.empty(state).nodes()) {
             Empty known = nodes.get(offer.name());
             if (known == null || !known.version().equals(offer.version())) {
-                same = false;
+
                 known = new Empty(
                         bits.computeIfAbsent(offer.name(), first -> bits.size()),
                         offer.version(),
@@ -53,9 +48,7 @@ public final class EligibleNodes {
             }
             next.put(offer.name(), known);
         }
-        if (!same || next.size() != nodes.size()) {
-            forget();
-        }
+        forget();
         nodes = next;
         return this;
     }

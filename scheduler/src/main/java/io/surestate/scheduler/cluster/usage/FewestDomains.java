@@ -20,24 +20,21 @@ public final class FewestDomains {
 
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<Request, Integer> answers = new LinkedHashMap<>();
-    private long shownAtInventory = -1;
+
     private boolean severalDomains;
 
-    /** Takes the nodes of this state, unless the number that identifies its inventory is unchanged. */
-    public FewestDomains in(ClusterState state, long inventory) {
-        if (shownAtInventory != inventory) {
-            shownAtInventory = inventory;
-            answers.clear();
-            // Nodes that are out of service count, or a drain in one partition could end the waits in another.
-            severalDomains = state.nodes().stream()
-                            .map(entry -> entry.node().getSpec().getDomainsList())
-                            .distinct()
-                            .limit(2)
-                            .count()
-                    > 1;
-            if (severalDomains) {
-                scheduler.show(PlacementViews.usable(state));
-            }
+    /** Takes the nodes of this state, and forgets all answers. */
+    public FewestDomains show(ClusterState state) {
+        answers.clear();
+        // Nodes that are out of service count, or a drain in one partition could end the waits in another.
+        severalDomains = state.nodes().stream()
+                        .map(entry -> entry.node().getSpec().getDomainsList())
+                        .distinct()
+                        .limit(2)
+                        .count()
+                > 1;
+        if (severalDomains) {
+            scheduler.show(PlacementViews.usable(state));
         }
         return this;
     }

@@ -5,6 +5,9 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ImexChannels;
@@ -23,14 +26,16 @@ import java.util.TreeSet;
 
 /** Finds the nodes on which the ledger would refuse a job for want of an IMEX channel. Not thread-safe. */
 public final class ImexShortage {
+    private static final Key<Void, Optional<ImexFilter>> EXHAUSTED = new Key<>(Dependency.STARTS);
+
     /** Maps each cluster UUID, or declared NVLink domain, to the smallest number of channels among its nodes that can assign any. */
     private final Map<String, Integer> fewestChannels = new TreeMap<>();
 
-    private long filterAtRevision = -1;
-    private Optional<ImexFilter> filter = Optional.empty();
+    private final Memory memory;
 
     /** Creates an instance that stays valid while the nodes have the hardware of this state. */
-    public ImexShortage(ClusterState state) {
+    public ImexShortage(ClusterState state, Memory memory) {
+        this.memory = memory;
         for (NodeEntry entry : state.nodes()) {
             NodeSpec node = entry.node().getSpec();
             if (assigns(node)) {
@@ -55,11 +60,17 @@ public final class ImexShortage {
         if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(state, job.getSpec())) {
             return Optional.empty();
         }
-        if (filterAtRevision != state.revision()) {
-            filterAtRevision = state.revision();
-            filter = exhausted(state);
-        }
+        Optional<ImexFilter> filter = filter(state);
         return NamedChannels.isMember(job) ? filter.flatMap(all -> forMember(state, job, all)) : filter;
+    }
+
+    /** Returns whether any node is short of channels. */
+    public boolean exists(ClusterState state) {
+        return filter(state).isPresent();
+    }
+
+    private Optional<ImexFilter> filter(ClusterState state) {
+        return memory.get(EXHAUSTED, () -> exhausted(state));
     }
 
     /** A named channel needs no free number where it has one. */

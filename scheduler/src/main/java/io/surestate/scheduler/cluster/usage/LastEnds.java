@@ -4,6 +4,7 @@ import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Map;
@@ -26,10 +27,10 @@ public final class LastEnds {
         if (job.isEmpty() || job.get().getSpec().getTimeLimitMillis() == 0) {
             return NEVER;
         }
-        long expires = job.get().getStatus().getExpiresMillis();
-        return expires == 0 || allocation.getState() == AllocationState.ALLOCATION_STATE_NOMINATED
+        long expires = ClusterTime.expiryOf(job.get()).timestamp(state);
+        return expires == NEVER || allocation.getState() == AllocationState.ALLOCATION_STATE_NOMINATED
                 ? now + job.get().getSpec().getTimeLimitMillis()
-                : Math.max(now, expires + state.meta().getWallOffsetMillis());
+                : Math.max(now, expires);
     }
 
     /**

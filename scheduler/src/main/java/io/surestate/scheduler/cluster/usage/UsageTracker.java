@@ -1,9 +1,7 @@
 package io.surestate.scheduler.cluster.usage;
 
-import io.surestate.api.node.AttachConditions;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
-import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -11,36 +9,48 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Change;
+import io.surestate.scheduler.cluster.memory.ChangeDetector;
+import io.surestate.scheduler.cluster.memory.ChangeDetector.NodeChange;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.query.PoolMembers;
-import io.surestate.statemachine.state.query.ReadyReplicas;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Follows the ledger to learn what tenants hold, and when blocked jobs may have become placeable. Usage is derived from
+ * Follows the ledger to learn what tenants hold, and tells the {@link Memory} what has changed. Usage is derived from
  * the allocations of changed nodes, never from job events, so it cannot drift. An allocation that is being released no
  * longer counts. Not thread-safe.
  */
 public final class UsageTracker {
+    private static final Key<Void, FileSystems> FILE_SYSTEMS = new Key<>(Dependency.INVENTORY);
+    private static final Key<Void, FewestDomains> FEWEST_DOMAINS = new Key<>(Dependency.INVENTORY);
+    private static final Key<Void, EligibleNodes> ELIGIBLE_NODES = new Key<>(Dependency.HARDWARE);
+    private static final Key<Void, ImexShortage> IMEX = new Key<>(Dependency.HARDWARE);
+
+    private final Memory memory;
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
     private final TreeMap<String, Counted> counted = new TreeMap<>();
     private final CompletingJobs completing = new CompletingJobs();
@@ -60,19 +70,23 @@ public final class UsageTracker {
     private List<PreallocatedNodes> preallocated = List.of();
     private Calendars calendars = new Calendars(ClusterState.empty(), 0);
 
-    private long releaseCount;
-    private long inventoryChangeCount;
-    private long lastingChangeCount;
-    private long imexAtInventory = -1;
-    private FileSystems fileSystems = new FileSystems(ClusterState.empty());
-    private long fileSystemsAtInventory = -1;
-    private ImexShortage imex = new ImexShortage(ClusterState.empty());
-
     /** An allocation that counts towards usage, as it was when it began to, with its amounts. */
     public record Counted(Allocation allocation, Quantities amounts) {}
 
-    public UsageTracker(DecayedUsage released) {
-        this.past = new LedgerUsage(released);
+    public UsageTracker(DecayedUsage released) { this(released, new Memory());
+    }
+
+    public UsageTracker(DecayedUsage released, Memory memory) { this.past = new LedgerUsage(released);
+        this.memory = memory;
+    }
+
+    public Memory memory() {
+        return memory;
+    }
+
+    /** Returns a scheduler that only probes. While the memory is off, it repeats the searches that have failed. */
+    public DefaultScheduler probing() {
+        return DefaultScheduler.probing().sleeping(memory.isOn());
     }
 
     public ClusterState state() {
@@ -123,8 +137,7 @@ public final class UsageTracker {
     public void setPreallocated(List<PreallocatedNodes> changed) {
         if (!changed.equals(preallocated)) {
             preallocated = changed;
-            lastingChangeCount++;
-            released();
+            memory.changed(Change.PREALLOCATION);
         }
     }
 
@@ -147,56 +160,20 @@ public final class UsageTracker {
         return capacity;
     }
 
-    /**
-     * Counts the events after which a job that did not fit might fit, such as the release of an allocation or a change
-     * of the inventory.
-     */
-    public long releaseCount() {
-        return releaseCount;
-    }
-
-    /** Counts the changes of nodes and settings after which a job that did not fit the empty cluster might fit it. */
-    public long inventoryChangeCount() {
-        return inventoryChangeCount;
-    }
-
-    /** Counts the changes of what would be free once all jobs have ended: those of the inventory, and the releases of services. */
-    public long lastingChangeCount() {
-        return lastingChangeCount;
-    }
-
     public FileSystems fileSystems() {
-        if (fileSystemsAtInventory != inventoryChangeCount) {
-            fileSystemsAtInventory = inventoryChangeCount;
-            fileSystems = new FileSystems(state());
-        }
-        return fileSystems;
+        return memory.get(FILE_SYSTEMS, () -> new FileSystems(state));
     }
 
     public FewestDomains fewestDomains() {
-        return fewestDomains.in(state, inventoryChangeCount);
+        return memory.get(FEWEST_DOMAINS, () -> fewestDomains.show(state));
     }
 
     public EligibleNodes eligibleNodes() {
-        return eligibleNodes.in(state, inventoryChangeCount);
+        return memory.get(ELIGIBLE_NODES, () -> eligibleNodes.show(state));
     }
 
     public ImexShortage imex() {
-        if (imexAtInventory != inventoryChangeCount) {
-            imexAtInventory = inventoryChangeCount;
-            imex = new ImexShortage(state());
-        }
-        return imex;
-    }
-
-    public void released() {
-        releaseCount++;
-    }
-
-    private void inventoryChanged() {
-        inventoryChangeCount++;
-        lastingChangeCount++;
-        releaseCount++;
+        return memory.get(IMEX, () -> new ImexShortage(state, memory));
     }
 
     /** Returns a new order of the tenants, which takes charges without changing this tracker. */
@@ -206,9 +183,11 @@ public final class UsageTracker {
 
     public void follow(ClusterState next, long now) {
         ClusterMeta meta = next.meta();
-        boolean recount = !next.policy().isSameAs(state.policy())
-                || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList())
-                || !rules.holdIn(next);
+        List<NodeChange> changedNodes = next.sharesNodesWith(state) ? List.of() : followNodes(next);
+        Set<Change> changes = ChangeDetector.between(state, next, changedNodes);
+        changes.forEach(memory::changed);
+        boolean recount =
+                changes.contains(Change.POLICY) || changes.contains(Change.ACCELERATORS) || !rules.holdIn(next);
         following = next;
         calendars = new Calendars(next, now);
         if (recount) {
@@ -217,83 +196,56 @@ public final class UsageTracker {
             meter = new QuotaMeter(meta.getAcceleratorsList());
             usage = new TenantUsage(new TenantTree(next.policy().tenants()));
             capacity = Quantities.ZERO;
-            nodes.clear();
             counted.clear();
-        }
-        if (recount
-                || !meta.getCountablesList().equals(state.meta().getCountablesList())
-                || !next.domains().definesSameAs(state.domains())
-                || !PoolMembers.pools(next).equals(PoolMembers.pools(state))
-                || !meta.getRulesList().equals(state.meta().getRulesList())
-                || !meta.getSettings().equals(state.meta().getSettings())
-                || !meta.getQueueSettings().equals(state.meta().getQueueSettings())
-                || meta.getWallOffsetMillis() != state.meta().getWallOffsetMillis()) {
-            inventoryChanged();
-        }
-        if (!ReadyReplicas.services(next).equals(ReadyReplicas.services(state))) {
-            // A replica that has become ready may let another be preempted.
-            released();
-        }
-        if (recount || !next.sharesNodesWith(state)) {
-            followNodes(next, now);
+            inOrder.forEach(entry -> count(entry, 1));
+        } else {
+            changedNodes.forEach(node -> recount(node, now));
         }
         state = next;
     }
 
-    private void followNodes(ClusterState next, long now) {
+    /** Takes the nodes of a state, and returns those that have changed. */
+    private List<NodeChange> followNodes(ClusterState next) {
+        List<NodeChange> changed = new ArrayList<>();
         // Entries are immutable and in the order of their names, so most are passed over without a look at them.
-        Iterator<NodeEntry> followed = nodes.isEmpty() ? Collections.emptyIterator() : inOrder.iterator();
+        Iterator<NodeEntry> followed = inOrder.iterator();
         inOrder = List.copyOf(next.nodes());
         for (NodeEntry entry : inOrder) {
             if (followed.hasNext() && followed.next().equals(entry)) {
                 continue;
             }
             NodeEntry before = nodes.put(entry.node().getName(), entry);
-            if (before == null) {
-                count(entry, 1);
-            } else if (!before.equals(entry)) {
-                changed(before, entry, now);
+            if (!entry.equals(before)) {
+                changed.add(new NodeChange(Optional.ofNullable(before), Optional.of(entry)));
             }
         }
-        if (nodes.size() > next.nodes().size()) {
-            List<String> removed = nodes.keySet().stream()
+        if (nodes.size() > inOrder.size()) {
+            nodes.keySet().stream()
                     .filter(name -> next.node(name).isEmpty())
-                    .toList();
-            removed.forEach(name -> count(Objects.requireNonNull(nodes.remove(name)), -1));
+                    .toList()
+                    .forEach(name ->
+                            changed.add(new NodeChange(Optional.ofNullable(nodes.remove(name)), Optional.empty())));
+        }
+        return changed;
+    }
+
+    private void recount(NodeChange node, long now) {
+        Function<NodeEntry, NodeSpec> spec = entry -> entry.node().getSpec();
+        if (node.before().map(NodeEntry::ready).equals(node.after().map(NodeEntry::ready))
+                && node.before().map(spec).equals(node.after().map(spec))) {
+            recountAllocations(node.before().orElseThrow(), node.after().orElseThrow(), now);
+        } else {
+            node.before().ifPresent(entry -> count(entry, -1));
+            node.after().ifPresent(entry -> count(entry, 1));
         }
     }
 
-    private void changed(NodeEntry before, NodeEntry after, long now) {
-        if (before.ready() != after.ready()
-                || !before.node().getSpec().equals(after.node().getSpec())) {
-            count(before, -1);
-            count(after, 1);
-            return;
-        }
-        if (before.schedulable() != after.schedulable()
-                || before.attested() != after.attested()
-                || !before.deviceConditions().equals(after.deviceConditions())
-                || !TaskPaths.hung(before.node().getStatus())
-                        .equals(TaskPaths.hung(after.node().getStatus()))
-                || !AttachConditions.of(before.node().getStatus())
-                        .equals(AttachConditions.of(after.node().getStatus()))
-                || before.cordoned() != after.cordoned()
-                || before.schedulableIgnoringCordon() != after.schedulableIgnoringCordon()
-                || !PoolMembers.member(before).equals(PoolMembers.member(after))
-                || !before.node()
-                        .getStatus()
-                        .getQuarantinedList()
-                        .equals(after.node().getStatus().getQuarantinedList())) {
-            inventoryChanged();
-        }
+    private void recountAllocations(NodeEntry before, NodeEntry after, long now) {
         for (Allocation old : before.allocations()) {
             Optional<Allocation> current = after.allocation(old.getId());
-            if (current.isPresent() && !current.get().getPowerCap().equals(old.getPowerCap())) {
-                released();
-            }
+
             if (current.isEmpty() || current.get().getState() != old.getState()) {
-                released();
-                lastingChangeCount += PlacementViews.ends(state, old) ? 0 : 1;
+
                 if (current.filter(one -> one.getState() == AllocationState.ALLOCATION_STATE_BOUND)
                         .isPresent()) {
                     completing.taskStarted(old.getTask().getJobUid());
@@ -325,7 +277,6 @@ public final class UsageTracker {
     }
 
     private void count(NodeEntry entry, int sign) {
-        inventoryChanged();
         if (entry.ready()) {
             capacity = capacity.plus(meter.capacity(entry.node().getSpec()).times(sign));
         }

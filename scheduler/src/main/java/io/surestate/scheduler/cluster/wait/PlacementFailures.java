@@ -13,6 +13,7 @@ import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
@@ -42,6 +43,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,12 +53,12 @@ import java.util.stream.Stream;
  * looks up once what concerns the whole cluster. Not thread-safe.
  */
 final class PlacementFailures {
-    private final UsageTracker tracker = new UsageTracker(new DecayedUsage(1));
+    private final UsageTracker tracker;
     private final PresentViews views = new PresentViews();
-    private final DefaultScheduler scheduler = DefaultScheduler.probing();
-    private final WaitClassifier waits = new WaitClassifier(tracker, scheduler);
-    private final PreemptionObstacles obstacles = new PreemptionObstacles(tracker);
-    private final Map<List<Object>, NodeScope> scopes = new LinkedHashMap<>();
+    private final DefaultScheduler scheduler;
+    private final WaitClassifier waits;
+    private final PreemptionObstacles obstacles;
+    private final Map<SearchFailure.Limits, NodeScope> scopes = new LinkedHashMap<>();
     private Optional<WaitRecords.Version> shown = Optional.empty();
     private BackfillReservations reservations = BackfillReservations.NONE;
     private Optional<String> withheld = Optional.empty();
@@ -63,13 +66,21 @@ final class PlacementFailures {
     private Optional<NvlinkReason> nvlink = Optional.empty();
     private Optional<DeviceConditionReason> unready = Optional.empty();
 
+    PlacementFailures(Memory memory) {
+        tracker = new UsageTracker(new DecayedUsage(1), memory);
+        scheduler = tracker.probing();
+        waits = new WaitClassifier(tracker, scheduler);
+        obstacles = new PreemptionObstacles(tracker);
+    }
+
     /** Makes the following answers refer to these records. */
     void follow(WaitRecords records) {
         if (shown.filter(records.version()::equals).isPresent()) {
             return;
         }
         ClusterState state = records.state();
-        tracker.follow(state, records.clusterMillis() + state.meta().getWallOffsetMillis());
+        tracker.memory().begin();
+        tracker.follow(state, records.now().timestamp(state));
         List<Allocation> planned = records.searches().uncommitted().stream()
                 .flatMap(gang -> gang.allocations(state).stream())
                 .toList();
@@ -87,7 +98,15 @@ final class PlacementFailures {
     }
 
     WaitReason code(PendingJobs.Entry queued, SearchFailure failure) {
-        return diagnose(queued.detached(failure.limits().excluded()), failure).code();
+        return onCopy(queued, failure, entry -> diagnose(entry, failure).code());
+    }
+
+    /** The scheduler's thread goes on changing the job's class, so a reader works on a copy. */
+    private <T> T onCopy(PendingJobs.Entry queued, SearchFailure failure, Function<PendingJobs.Entry, T> work) {
+        PendingJobs.Entry copy = queued.detached(failure.limits().excluded());
+        T result = work.apply(copy);
+        tracker.memory().forget(copy.requests());
+        return result;
     }
 
     /** Returns the uids of the jobs ahead of it for which something is reserved that this job could use. */
@@ -98,7 +117,7 @@ final class PlacementFailures {
         EligibleNodes eligible = tracker.eligibleNodes();
         BitSet nodes = eligible.of(tracker.state()
                 .accelerators()
-                .alternatives(queued.requests().key.needs()));
+                .alternatives(queued.requests().traits.needs()));
         return reservations
                 .of(failure.limits().behind())
                 .concerning(eligible.contains(nodes))
@@ -107,7 +126,10 @@ final class PlacementFailures {
 
     /** Returns why the job does not fit, or empty if something was released since its search, and it fits now. */
     Optional<String> text(PendingJobs.Entry queued, SearchFailure failure) {
-        PendingJobs.Entry entry = queued.detached(failure.limits().excluded());
+        return onCopy(queued, failure, entry -> describe(entry, failure));
+    }
+
+    private Optional<String> describe(PendingJobs.Entry entry, SearchFailure failure) {
         NodeScope scope = scope(failure.limits());
         if (fits(entry, failure.limits().domainsMax(), scope)) {
             return Optional.empty();
@@ -120,7 +142,7 @@ final class PlacementFailures {
         List<Window> blamed =
                 closed.stream().filter(window -> isBlamed(window, found.code())).toList();
         String text = found.fragmentation().map(kind -> kind.describe() + "; ").orElse("")
-                + channelReason(entry.requests().key.channel(), found.code())
+                + channelReason(entry.requests().traits.channel(), found.code())
                 + reason(entry, scope, blamed, found.shortage())
                 + (blamed.isEmpty() && !closed.isEmpty() ? "; besides, " + new ReservationFilter(closed).reason() : "");
         return Optional.of(tracker.state().shortNames().in(text));
@@ -170,7 +192,7 @@ final class PlacementFailures {
 
     private NodeScope scope(SearchFailure.Limits limits) {
         return scopes.computeIfAbsent(
-                List.of(limits.avoided(), limits.behind()),
+                new SearchFailure.Limits(limits.behind(), 0, limits.avoided(), List.of(), Set.of()),
                 same -> OpenNodes.outside(limits.avoided(), reservations.of(limits.behind())));
     }
 

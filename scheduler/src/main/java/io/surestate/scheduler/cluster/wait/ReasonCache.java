@@ -2,6 +2,8 @@ package io.surestate.scheduler.cluster.wait;
 
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.cluster.job.ClusterTime;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
@@ -15,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,7 @@ public final class ReasonCache {
     /** A fair lock lets a reader of one job in between the searches of a reader of thousands. */
     private final Lock searching = new ReentrantLock(true);
 
+    private final Supplier<Memory> memories;
     private @Nullable PlacementFailures failures;
 
     /** Tenants with equal requests share a reason, since their quotas have no part in it. */
@@ -46,7 +50,7 @@ public final class ReasonCache {
             SearchFailure failure,
             NamedChannelFilter channel) {
         static Request of(PendingJobs.Entry entry, SearchFailure failure) {
-            RequestClass.Key key = entry.requests().key;
+            RequestClass.Traits key = entry.requests().traits;
             return new Request(
                     key.needs(),
                     key.files(),
@@ -57,7 +61,12 @@ public final class ReasonCache {
     }
 
     /** An answer holds for the records of one {@link WaitRecords#version}, and for others until it expires. */
-    private record Answer<T>(T value, WaitRecords.Version asOf, long expiresMillis) {}
+    private record Answer<T>(T value, WaitRecords.Version asOf, ClusterTime expires) {}
+
+    /** @param memories gives the readers a memory of their own */
+    public ReasonCache(Supplier<Memory> memories) {
+        this.memories = memories;
+    }
 
     /** Returns the exact code for a job that found no room. */
     WaitReason code(WaitRecords records, PendingJobs.Entry entry, SearchFailure failure) {
@@ -78,7 +87,7 @@ public final class ReasonCache {
 
     /** Returns what keeps a running gang from reclaiming, if that is known. */
     Optional<String> growthObstacle(WaitRecords records, JobEntry entry) {
-        long now = records.clusterMillis() + records.state().meta().getWallOffsetMillis();
+        long now = records.now().timestamp(records.state());
         return answer(growth, records, entry.job().getUid(), search -> Optional.of(search.growthObstacle(entry, now)))
                 .filter(text -> !text.isEmpty());
     }
@@ -99,8 +108,9 @@ public final class ReasonCache {
                     answers.clear();
                 }
                 long kept = records.state().nodes().size() / NODES_STEP * KEPT_MILLIS_STEP;
-                found.ifPresent(value ->
-                        answers.put(request, new Answer<>(value, records.version(), records.clusterMillis() + kept)));
+                found.ifPresent(value -> answers.put(
+                        request,
+                        new Answer<>(value, records.version(), records.now().plus(kept))));
                 return found;
             });
         } finally {
@@ -110,14 +120,14 @@ public final class ReasonCache {
 
     private static <T> Optional<T> current(@Nullable Answer<T> answer, WaitRecords records) {
         return Optional.ofNullable(answer)
-                .filter(known ->
-                        known.asOf().equals(records.version()) || records.clusterMillis() < known.expiresMillis())
+                .filter(known -> known.asOf().equals(records.version())
+                        || known.expires().isAfter(records.now()))
                 .map(Answer::value);
     }
 
     /** A search that throws may leave its nodes half changed, so the next one then starts anew. */
     private <T> Optional<T> search(WaitRecords records, Function<PlacementFailures, Optional<T>> find) {
-        PlacementFailures own = failures == null ? new PlacementFailures() : failures;
+        PlacementFailures own = failures == null ? new PlacementFailures(memories.get()) : failures;
         failures = null;
         own.follow(records);
         Optional<T> found = find.apply(own);

@@ -9,7 +9,9 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.scheduler.cluster.backfill.BackfillPlanner;
+import io.surestate.scheduler.cluster.memory.Dependency;
+import io.surestate.scheduler.cluster.memory.Key;
+import io.surestate.scheduler.cluster.pending.Feasibility;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -28,16 +30,16 @@ final class WaitClassifier {
     /** At most this many reservations are tried one by one. */
     private static final int WINDOWS_MAX = 4;
 
+    private static final Key<Void, Boolean> IMPAIRED = new Key<>(Dependency.INVENTORY);
+
     private final UsageTracker tracker;
-    private final BackfillPlanner planner;
+    private final Feasibility feasibility;
     private final DefaultScheduler present;
-    private long impairedAtInventory = -1;
-    private boolean impaired;
 
     /** @param present has been shown the nodes of the tracker's state */
     WaitClassifier(UsageTracker tracker, DefaultScheduler present) {
         this.tracker = tracker;
-        this.planner = new BackfillPlanner(tracker);
+        this.feasibility = new Feasibility(tracker);
         this.present = present;
     }
 
@@ -60,7 +62,7 @@ final class WaitClassifier {
             return amount.get();
         }
         PendingGang gang = job.gangOnAnyDomains(tracker).smallest().withDomainsMax(limits.domainsMax());
-        FileSystemFilter.Needs files = job.requests().key.files();
+        FileSystemFilter.Needs files = job.requests().traits.files();
         if (!files.isEmpty() && waitsForFileSystem(job, gang, closed)) {
             return files.hungPaths().isEmpty()
                     ? WaitReasons.of(
@@ -69,14 +71,13 @@ final class WaitClassifier {
                     : WaitReasons.of(
                             WaitCode.WAIT_CODE_FILE_SYSTEM, files.hungPaths().get(0));
         }
-        String channel = job.requests().key.channel().channel();
+        String channel = job.requests().traits.channel().channel();
         if (!channel.isEmpty() && waitsForChannel(job, gang, closed)) {
             return WaitReasons.of(WaitCode.WAIT_CODE_NAMED_CHANNEL, channel);
         }
-        refreshImpaired();
-        if (impaired && !planner.probeUsableHardware(job)) {
+        if (isImpaired() && !feasibility.fitsUsableNodes(job)) {
             return WaitReasons.of(
-                    planner.probeSchedulableNodes(job)
+                    feasibility.fitsSchedulableNodes(job)
                             ? WaitCode.WAIT_CODE_DEVICES_UNAVAILABLE
                             : WaitCode.WAIT_CODE_NODES_UNAVAILABLE);
         }
@@ -87,26 +88,26 @@ final class WaitClassifier {
 
     /** Returns whether the nodes that reach its paths could never hold the job, or it would fit now on the others. */
     private boolean waitsForFileSystem(PendingJobs.Entry job, PendingGang gang, List<Window> closed) {
-        return (!planner.probeUsableHardware(job) && !planner.isTooLargeForChannel(job))
+        return (!feasibility.fitsUsableNodes(job) && !feasibility.isTooLargeForChannel(job))
                 || (!probeOutside(gang, closed) && probeOutside(gang.ignoringFileSystems(), closed));
     }
 
     /** Returns whether the nodes that its named IMEX channel allows could never hold the job, or it would fit now only on the others. */
     private boolean waitsForChannel(PendingJobs.Entry job, PendingGang gang, List<Window> closed) {
-        return planner.isTooLargeForChannel(job)
+        return feasibility.isTooLargeForChannel(job)
                 || (!probeOutside(gang, List.of()) && probeOutside(gang.ignoringChannel(), closed));
     }
 
-    /** Finds out, once for each inventory, whether any registered node or device is out of service. */
-    private void refreshImpaired() {
-        if (impairedAtInventory != tracker.inventoryChangeCount()) {
-            impairedAtInventory = tracker.inventoryChangeCount();
-            impaired = tracker.state().nodes().stream()
-                    .filter(NodeEntry::registered)
-                    .anyMatch(node -> !node.schedulable()
-                            || !node.deviceConditions().isEmpty()
-                            || node.node().getStatus().getQuarantinedCount() > 0);
-        }
+    /** Returns whether any registered node or device is out of service. */
+    private boolean isImpaired() {
+        return tracker.memory()
+                .get(
+                        IMPAIRED,
+                        () -> tracker.state().nodes().stream()
+                                .filter(NodeEntry::registered)
+                                .anyMatch(node -> !node.schedulable()
+                                        || !node.deviceConditions().isEmpty()
+                                        || node.node().getStatus().getQuarantinedCount() > 0));
     }
 
     private Optional<WaitReason> filtered(PendingGang gang, List<Window> closed) {

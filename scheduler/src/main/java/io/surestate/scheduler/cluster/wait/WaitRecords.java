@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.wait;
 
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.PlannedGang;
@@ -14,14 +15,14 @@ import java.util.Optional;
 /**
  * What the passes of a queue have recorded about its waiting jobs, at one moment. Immutable.
  *
- * @param clusterMillis that moment
+ * @param now that moment
  * @param jobs the queued jobs by uid
  * @param searches the results of the last pass
  * @param conflicts the ledger's message for each job whose last plan it refused
  */
 public record WaitRecords(
         ClusterState state,
-        long clusterMillis,
+        ClusterTime now,
         Map<String, PendingJobs.Entry> jobs,
         Searches searches,
         BlockedPreemptions blocked,

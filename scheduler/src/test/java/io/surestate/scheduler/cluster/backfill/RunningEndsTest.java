@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.backfill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.scheduler.cluster.backfill.BackfillPlanner.End;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -23,9 +24,9 @@ class RunningEndsTest {
 
     @Test
     void aJobEndsAsPredictedUntilThatHasPassedAndThenAtItsLimit() {
-        ends.set("a", 100, 10);
-        ends.set("b", 50, 20);
-        ends.set("c", 30, 70);
+        ends.set("a", new ClusterTime(100), 10);
+        ends.set("b", new ClusterTime(50), 20);
+        ends.set("c", new ClusterTime(30), 70);
 
         assertThat(predicted(0, Set.of())).containsExactly(10L, 20L, 30L);
         assertThat(predicted(10, Set.of())).containsExactly(20L, 30L, 100L);
@@ -37,9 +38,9 @@ class RunningEndsTest {
 
     @Test
     void completingJobsEndNowAndPlannedOnesAreMergedIn() {
-        ends.set("late", 5, 0);
-        ends.set("completing", 90, 80);
-        ends.set("other", 60, 40);
+        ends.set("late", new ClusterTime(5), 0);
+        ends.set("completing", new ClusterTime(90), 80);
+        ends.set("other", new ClusterTime(60), 40);
 
         assertThat(predicted(10, Set.of("completing", "unknown"), 70, 20)).containsExactly(5L, 10L, 20L, 40L, 70L);
     }

@@ -14,6 +14,7 @@ import io.surestate.scheduler.cluster.PublishedQueue;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -46,16 +47,12 @@ final class MigrationPlacer {
             Optional<PublishedQueue> queue,
             PlacementView view,
             JobEntry entry) {
-        long now = clusterMillis + state.meta().getWallOffsetMillis();
+        long now = new ClusterTime(clusterMillis).timestamp(state);
         tracker.follow(state, now);
         tracker.setPreallocated(queue.map(PublishedQueue::preallocated).orElse(List.of()));
         // The gang has its quota already, so it leaves none to queued jobs.
-        OpenNodes open = new OpenNodes(
-                tracker,
-                tracker.calendar(now),
-                queue.map(PublishedQueue::reservations).orElse(BackfillReservations.NONE),
-                List.of(),
-                List.of());
+        OpenNodes open = OpenNodes.at(tracker, now)
+                .withReservations(queue.map(PublishedQueue::reservations).orElse(BackfillReservations.NONE));
         scheduler.show(view);
         List<Window> ahead = open.windowsAhead(entry.job());
         Result outside = placeOutside(ahead, open, entry);
