@@ -146,7 +146,9 @@ public final class ClusterQueue {
                 new PresentViews(),
                 feasibility,
                 new HeadReservations(tracker, feasibility, ends),
-                new SearchBudget(options.monotonicNanos()), backoff, new MissedTurns());
+                new SearchBudget(options.monotonicNanos()),
+                backoff,
+                new MissedTurns());
         this.phases = new Phases(parts, options.learns());
         this.starts = phases.starts;
     }
@@ -201,7 +203,9 @@ public final class ClusterQueue {
                 preallocator.followTenants();
             }
         }
-        if (parts.missedTurns().follow(state, now)) { memory.changed(Change.QUEUED_JOB); }
+        if (parts.missedTurns().follow(state, now)) {
+            memory.changed(Change.QUEUED_JOB);
+        }
         delayed.takeDue(now).forEach(this::reload);
         pending.endDomainWaits(now);
     }
@@ -311,7 +315,8 @@ public final class ClusterQueue {
                 .min(ClusterTime.at(preallocator.dueAt(), tracker.state()))
                 .min(expected(Change.WINDOW))
                 .min(expected(Change.PROTECTION))
-                .min(delayed.earliest()).min(parts.missedTurns().nextEnd())
+                .min(delayed.earliest())
+                .min(parts.missedTurns().nextEnd())
                 .min(pending.nextDomainWaitEnd())
                 .millis();
     }

@@ -46,7 +46,7 @@ final class MissedTurns {
     }
 
     /** Returns when the next pause ends, or {@link ClusterTime#NEVER}. */
- ClusterTime nextEnd() {
+    ClusterTime nextEnd() {
         return pauses.earliest();
     }
 }

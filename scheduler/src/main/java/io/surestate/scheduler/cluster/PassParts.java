@@ -17,7 +17,8 @@ record PassParts(
         Feasibility feasibility,
         HeadReservations heads,
         SearchBudget budget,
-        PlanBackoff backoff, MissedTurns missedTurns) {
+        PlanBackoff backoff,
+        MissedTurns missedTurns) {
 
     /** Shows the scheduler what is free now. */
     void showFreeNodes(NodeSignals signals) {

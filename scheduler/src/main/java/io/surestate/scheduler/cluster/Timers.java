@@ -27,9 +27,11 @@ final class Timers {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }
 
-    boolean has(String uid) { return byUid.containsKey(uid); }
+    boolean has(String uid) {
+        return byUid.containsKey(uid);
+    }
 
-/** Returns the earliest time, or {@link ClusterTime#NEVER} if there is none. */
+    /** Returns the earliest time, or {@link ClusterTime#NEVER} if there is none. */
     ClusterTime earliest() {
         return byTime.isEmpty() ? ClusterTime.NEVER : byTime.first().time();
     }

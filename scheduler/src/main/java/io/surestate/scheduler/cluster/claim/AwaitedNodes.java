@@ -55,8 +55,11 @@ public record AwaitedNodes(Job job, Predicate<String> nodes, long untilMillis) {
                 continue;
             }
             long limit = JobFacts.shortestLimit(job);
-            Place place =
-                    new Place(job.getTenant(), entry.requests().nodes(tracker), entry.requests().traits.channel(), open.closedTo(entry.requests(), limit));
+            Place place = new Place(
+                    job.getTenant(),
+                    entry.requests().nodes(tracker),
+                    entry.requests().traits.channel(),
+                    open.closedTo(entry.requests(), limit));
             AwaitedNodes known = byPlace.get(place);
             boolean outranks = known == null
                     || tracker.rules().priority(job) > tracker.rules().priority(known.job());

@@ -35,15 +35,17 @@ final class FailedClaims {
             implements Claimants {}
 
     /** No job of at most this priority and at least this time limit has victims. */
-    private record Failure(int priority, long limit) {}
+    private record Failure(int priority, long limit, long turn) {}
 
     private final UsageTracker tracker;
 
     /** Holds the failures of this round, whether they still hold or not. */
     private final Map<Claimants, Failure> round = new LinkedHashMap<>();
 
+    private long turn;
     private int failures;
     private boolean unfinished;
+    private boolean reliesOnEarlierTurns;
 
     FailedClaims(UsageTracker tracker) {
         this.tracker = tracker;
@@ -53,23 +55,39 @@ final class FailedClaims {
         if (!isSpent()) {
             round.clear();
         }
+        continueRound();
+    }
+
+    /** Begins a turn in which the claimants that have just failed wait for the next round, once half of the budget is spent. */
+    void continueRound() {
+        turn++;
         failures = 0;
         unfinished = false;
+        reliesOnEarlierTurns = false;
+    }
+
+    /** Returns whether this turn has skipped a claimant for a failure that it has not seen itself. */
+    boolean reliesOnEarlierTurns() {
+        return reliesOnEarlierTurns;
     }
 
     /** Returns the shortest time limit from which the claimants of this priority are not searched in this turn. */
     long skippedFromMillis(Claimants claimants, int priority) {
         Optional<Failure> known = tracker.memory().find(NO_VICTIMS, claimants);
         Optional<Failure> failure = known.or(
-                        () -> Optional.ofNullable(failures >= FAILURES_MIN / 2 ? round.get(claimants) : null))
+                        () -> Optional.ofNullable(failures >= failuresMax() / 2 ? round.get(claimants) : null))
                 .filter(some -> priority <= some.priority());
         unfinished |= failure.isPresent() && known.isEmpty();
+        if (failure.isPresent() && known.filter(some -> some.turn() != turn).isPresent()) {
+            reliesOnEarlierTurns = true;
+            round.put(claimants, known.get());
+        }
         return failure.map(Failure::limit).orElse(Long.MAX_VALUE);
     }
 
     void failed(Claimants claimants, int priority, long limit) {
         failures++;
-        record(claimants, new Failure(priority, limit));
+        record(claimants, new Failure(priority, limit, turn));
     }
 
     /** Lets a present failure, if there is one, count for others that may use no more. */
@@ -79,7 +97,7 @@ final class FailedClaims {
 
     /** Records a failure that cost no search. */
     void hasNoRights(Claimants claimants, int priority) {
-        record(claimants, new Failure(priority, 0));
+        record(claimants, new Failure(priority, 0, turn));
     }
 
     private void record(Claimants claimants, Failure failure) {
@@ -89,10 +107,12 @@ final class FailedClaims {
 
     /** Returns whether this turn has had all its failures. */
     boolean isSpent() {
-        return failures
-                >= Math.max(
-                        FAILURES_MIN,
-                        NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
+        return failures >= failuresMax();
+    }
+
+    private int failuresMax() {
+        return Math.max(
+                FAILURES_MIN, NODE_VISITS_MAX / Math.max(1, tracker.nodes().size()));
     }
 
     /** Returns whether this turn has left claimants untried. */

@@ -71,7 +71,7 @@ final class PreemptionTurn implements QueueVisitor {
         this.pending = preemptor.pending();
         this.failed = failed;
         this.shares = pending.fairShare(open.calendar().now());
-        failed.beginTurn();
+
         open.holders()
                 .flatMap(job -> pending.named(job.getUid()).stream())
                 .forEach(entry -> holders.put(entry.job().getUid(), entry));
@@ -270,12 +270,12 @@ final class PreemptionTurn implements QueueVisitor {
 
     @Override
     public boolean acceptsMore() {
-        return !full && !failed.isSpent();
+        return !full && !failed.isSpent() && !mustBeRepeated();
     }
 
-    /** Returns whether it has left claimants untried. */
-    boolean isUnfinished() {
-        return failed.isUnfinished();
+    /** Victims may free more than their claimant takes, so beside them a failure of an earlier turn says nothing. */
+    boolean mustBeRepeated() {
+        return !uids.isEmpty() && failed.reliesOnEarlierTurns();
     }
 
     /** Returns the gangs of the plan, and takes those that start out of the queue. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -95,19 +96,17 @@ public final class Preemptor {
             schedule(open.now(), true);
             return evictions;
         }
-        PreemptionTurn turn = new PreemptionTurn(this, open, signals, failedStarts);
-        restarting.forEach(turn::offerRestart);
-        turn.offerBlockedJobs();
-        List<GangPlacement> gangs = finish(turn, open);
+        List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> {
+            restarting.forEach(turn::offerRestart);
+            turn.offerBlockedJobs();
+        });
         schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
         return gangs;
     }
 
     /** Places or makes room for these tenants' queued jobs that are within a guarantee, also for those that no pass has tried. */
     public List<GangPlacement> forGuaranteedStarts(OpenNodes open, NodeSignals signals, Predicate<String> tenants) {
-        PreemptionTurn turn = new PreemptionTurn(this, open, signals, failedStarts);
-        turn.offerGuaranteedJobs(tenants);
-        return finish(turn, open);
+        return turn(open, signals, failedStarts, turn -> turn.offerGuaranteedJobs(tenants));
     }
 
     /**
@@ -116,17 +115,29 @@ public final class Preemptor {
      * @param delayed tells by its uid whether a gang must not yet take what is free
      */
     public List<GangPlacement> forGrowth(OpenNodes open, List<JobEntry> growing, Predicate<String> delayed) {
-        PreemptionTurn turn = new PreemptionTurn(this, open, NodeSignals.NONE, failedGrowth);
-        growing.forEach(
-                entry -> turn.offerGrowth(entry, delayed.test(entry.job().getUid())));
-        return finish(turn, open);
+        return turn(
+                open,
+                NodeSignals.NONE,
+                failedGrowth,
+                turn -> growing.forEach(entry ->
+                        turn.offerGrowth(entry, delayed.test(entry.job().getUid()))));
     }
 
-    private List<GangPlacement> finish(PreemptionTurn turn, OpenNodes open) {
+    private List<GangPlacement> turn(
+            OpenNodes open, NodeSignals signals, FailedClaims failed, Consumer<PreemptionTurn> offers) {
+        failed.beginTurn();
+        PreemptionTurn turn = new PreemptionTurn(this, open, signals, failed);
+        offers.accept(turn);
+        if (turn.mustBeRepeated()) {
+            tracker.memory().changed(Change.RESERVATION);
+            failed.continueRound();
+            turn = new PreemptionTurn(this, open, signals, failed);
+            offers.accept(turn);
+        }
         List<GangPlacement> gangs = turn.finish();
         if (!gangs.isEmpty()) {
             schedule(open.now(), true);
-        } else if (turn.isUnfinished()) {
+        } else if (failed.isUnfinished()) {
             dueAt = dueAt.min(open.now().plus(INTERVAL_MILLIS));
         }
         return gangs;

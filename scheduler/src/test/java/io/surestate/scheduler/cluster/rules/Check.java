@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 /** The checks of the seven rules. A name says what must hold. */
 enum Check {
     PLANS_ARE_COMMITTED_AND_END(0),
+    MEMORY_CHANGES_NO_PLAN(0),
     NO_START_FITS_AT_REST(1),
     NO_GROWTH_FITS_AT_REST(1),
     NO_SPARE_FITS_AT_REST(1),

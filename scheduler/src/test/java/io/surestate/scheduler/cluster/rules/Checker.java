@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 
 /** Plays the cluster of a seed, and judges it by all rules. */
 final class Checker {
+    /** A run without the memory costs more than all the other checks of a cluster. */
+    private static final int MEMORY_RULE_EVERY = Integer.getInteger("rules.memoryEvery", 4);
+
     private Checker() {}
 
     /** Checks the clusters of these seeds, on all cores. */
@@ -22,6 +25,9 @@ final class Checker {
         Driver driver = scenario.begin(new Judge(findings));
         try {
             play(scenario, driver, findings);
+            if (seed % MEMORY_RULE_EVERY == 0) {
+                MemoryRule.check(findings, scenario, driver);
+            }
             probe(scenario, driver, dice, findings);
             findings.check(Check.PLANS_ARE_COMMITTED_AND_END, true, () -> "");
         } catch (RuntimeException failure) {

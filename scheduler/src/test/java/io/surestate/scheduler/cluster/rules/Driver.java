@@ -4,22 +4,25 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs the real queue on the real ledger, as a leader does. */
 final class Driver {
     /** Each event is followed by this much time, in which the queue comes to rest. */
     static final long PAUSE_MILLIS = 2_000;
 
-    /** The queue of the servers examines its blocked jobs again this long after a plan. None of its other delays is longer. */
-    private static final long RECHECK_MILLIS = 1_000;
+    /** No delay with which the queue reacts to an event is longer than this. */
+    private static final long DELAY_MILLIS_MAX = 1_000;
 
     private static final int ROUNDS_MAX = 500;
 
@@ -28,6 +31,9 @@ final class Driver {
     final History history;
     final Mode mode;
 
+    /** Holds each plan with its time. */
+    final List<Map.Entry<Long, Plan>> plans = new ArrayList<>();
+
     private final Controllers controllers = new Controllers(this);
     private final Observer observer;
     private final NodeSignals signals;
@@ -35,6 +41,7 @@ final class Driver {
 
     private ClusterQueue queue;
     private boolean passesEverySecond;
+    private Supplier<Memory> memory = Memory::new;
 
     /**
      * Says how a cluster is run.
@@ -63,7 +70,8 @@ final class Driver {
     }
 
     private ClusterQueue newQueue() {
-        return mode.learns ? new ClusterQueue(new SplittableRandom(1)) : ClusterQueue.packingByBestFit();
+        return (mode.learns ? new ClusterQueue(new SplittableRandom(1)) : ClusterQueue.packingByBestFit())
+                .withMemory(memory);
     }
 
     private void connect() {
@@ -75,6 +83,13 @@ final class Driver {
     /** Makes the times of the passes independent of what happens. */
     void passEverySecond() {
         passesEverySecond = true;
+    }
+
+    /** Call this before the first event. */
+    void switchMemoryOff() {
+        memory = Memory::off;
+        queue = newQueue();
+        connect();
     }
 
     void newLeader() {
@@ -136,7 +151,7 @@ final class Driver {
     /** Lets the queue come to rest. */
     void pause() {
         pass(PAUSE_MILLIS);
-        if (queue.nextPlanMillis() > now() + RECHECK_MILLIS) {
+        if (queue.nextPlanMillis() > now() + DELAY_MILLIS_MAX) {
             observer.atRest(this);
         }
     }
@@ -167,6 +182,7 @@ final class Driver {
         mode.defect.prepare(queue, state());
         queue.plan(signals).map(plan -> mode.defect.committed(plan, state())).ifPresent(plan -> {
             observer.planned(this, plan, before);
+            plans.add(Map.entry(now(), plan));
             cluster.commit(plan);
             sync();
             queue.planned(plan, Map.of());
