@@ -196,7 +196,7 @@ public final class ClusterQueue {
     public void follow(ClusterState state, long clusterMillis) {
         now = new ClusterTime(clusterMillis);
         if (!state.equals(tracker.state())) {
- pending.follow(state, now);
+            pending.follow(state, now);
             tracker.past().follow(state, tracker.nodes(), timestamp());
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (options.learns()) {

@@ -12,7 +12,6 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
-import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.memory.ChangeDetector;
 import io.surestate.scheduler.cluster.memory.ChangeDetector.NodeChange;
@@ -34,8 +33,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -73,10 +72,12 @@ public final class UsageTracker {
     /** An allocation that counts towards usage, as it was when it began to, with its amounts. */
     public record Counted(Allocation allocation, Quantities amounts) {}
 
-    public UsageTracker(DecayedUsage released) { this(released, new Memory());
+    public UsageTracker(DecayedUsage released) {
+        this(released, new Memory());
     }
 
-    public UsageTracker(DecayedUsage released, Memory memory) { this.past = new LedgerUsage(released);
+    public UsageTracker(DecayedUsage released, Memory memory) {
+        this.past = new LedgerUsage(released);
         this.memory = memory;
     }
 
