@@ -121,7 +121,7 @@ class MemoryPressureTest {
 
     @Test
     void jobsOfManyTasksAreRefusedAndTheAcceptedOnesRun() throws Exception {
-        List<String> accepted = submitUntilRefused(name -> job(name, 1, 10_000, 1));
+        List<String> accepted = submitUntilRefused(name -> withTinyTasks(job(name, 1, 10_000, 1)));
         assertThat(accepted).hasSizeGreaterThan(3);
 
         cluster.startFakeNodes("fake", "20x8");
@@ -293,6 +293,16 @@ class MemoryPressureTest {
                     .addEnv(EnvVar.newBuilder().setName("DATA").setValue("x".repeat(envBytes))));
         }
         return Job.newBuilder().setName(name).setSpec(spec).build();
+    }
+
+    /** With the default of a tenth of a core, a node of 64 cores would hold only 640 tasks. */
+    private static Job withTinyTasks(Job job) {
+        Job.Builder changed = job.toBuilder();
+        changed.getSpecBuilder()
+                .getGroupsBuilderList()
+                .forEach(
+                        group -> group.getResourcesBuilder().setCpuMillicores(1).setMemoryBytes(1 << 20));
+        return changed.build();
     }
 
     private static Job withDevices(Job job) {
