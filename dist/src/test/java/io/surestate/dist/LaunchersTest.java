@@ -220,6 +220,33 @@ class LaunchersTest {
                 .isEqualTo("41 3d e9 00");
     }
 
+    @Test
+    void savesEveryValueThatIsNotAsciiOnAHostWithoutTheLocale() throws IOException {
+        Files.writeString(
+                home.resolve("bin/java"),
+                "#!/bin/sh\necho \"$SURESTATE_CALLER_FUNCTIONS\" | base64 -d | tr '\\0' '\\n' | sort | od -An -tx1\n");
+        Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
+        Path launcher = home.resolve("bin/ssctl");
+        Files.writeString(launcher, Files.readString(launcher).replace("C.UTF-8", "xx.UTF-8"));
+
+        assertThat(shell.run("env A=$(printf '\\351') B=$(printf '\\303\\251') C=plain sh bin/ssctl slurm sbatch", 60)
+                        .output()
+                        .strip())
+                .isEqualTo("41 3d e9 0a 42 3d c3 a9 0a");
+    }
+
+    @Test
+    void refusesMoreThanItCanSave() throws IOException {
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho started\n");
+        Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
+        String command = "env A=$(printf '\\351%%0%dd' 0) sh bin/ssctl slurm sbatch 2>&1";
+
+        assertThat(shell.run(command.formatted(96_000), 60).output()).isEqualTo("started\n");
+        assertThat(shell.run(command.formatted(99_000), 60).output())
+                .contains("at most 96 kB")
+                .doesNotContain("started");
+    }
+
     /** A job without an owner of steps makes the thin client start the launcher again. */
     @Test
     void exportedFunctionsSurviveASecondPassThroughTheLauncher() throws IOException {
