@@ -1,8 +1,9 @@
 package io.surestate.slurm.batch;
 
+import io.surestate.api.EnvironmentSize;
 import io.surestate.api.Names;
 import io.surestate.api.StepProtocol;
-import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.EnvVar;
 import io.surestate.command.CliException;
 import io.surestate.command.RawText;
 import io.surestate.command.input.Submitter;
@@ -72,21 +73,14 @@ public final class ExportedEnvironment {
     }
 
     /** Refuses what would reach the job changed, or not at all. */
-    static void requireStorable(Map<String, String> variables, List<String> words) {
+    static void requireStorable(List<EnvVar> variables, List<String> words) {
         // Java has replaced each byte that is not UTF-8 before the command sees its arguments.
         words.stream().filter(word -> word.contains(REPLACEMENT)).findFirst().ifPresent(word -> {
             throw CliException.usage(Names.message("argument", word, "UTF-8; an exported variable may have any bytes"));
         });
-        long characters = variables.entrySet().stream()
-                .mapToLong(variable ->
-                        variable.getKey().length() + variable.getValue().length())
-                .sum();
-        if (variables.size() > JobLimits.ENV_PER_GROUP_MAX || characters > JobLimits.ENV_CHARS_MAX) {
-            throw CliException.usage("environment: " + variables.size() + " variables with " + characters
-                    + " characters (expected: at most " + JobLimits.ENV_PER_GROUP_MAX + " and "
-                    + JobLimits.ENV_CHARS_MAX
-                    + "; unset some, or name those that the job needs with --export)");
-        }
+        EnvironmentSize.problem("environment", variables).ifPresent(problem -> {
+            throw CliException.usage(problem + "; unset some, or name those that the job needs with --export");
+        });
     }
 
     /** Returns the variables that {@code srun --jobid} takes into a job. The owner of another job gets only those that the caller names. */

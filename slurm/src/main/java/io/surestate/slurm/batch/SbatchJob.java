@@ -208,11 +208,11 @@ public final class SbatchJob {
         environment.putIfAbsent("PERL_BADLANG", "0");
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
+        environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
         ExportedEnvironment.requireStorable(
-                environment,
+                group.getEnvList(),
                 Stream.concat(arguments.stream(), ExportedEnvironment.items(options).stream())
                         .toList());
-        environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
         limits.ids().ifPresent(ids -> ids.addTo(group));
         group.addAllCommand(supervisor(
                         share,

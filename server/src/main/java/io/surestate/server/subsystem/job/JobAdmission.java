@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.EnvironmentSize;
 import io.surestate.api.GroupSize;
 import io.surestate.api.InitContainers;
 import io.surestate.api.JobClasses;
@@ -335,9 +336,8 @@ public final class JobAdmission {
     }
 
     private static List<EnvVar> env(String field, List<EnvVar> env) {
-        Problems.range(field + " entries", env.size(), 0, JobLimits.ENV_PER_GROUP_MAX);
+        Problems.require(EnvironmentSize.problem(field, env));
         Set<String> names = new HashSet<>();
-        long chars = 0;
         for (EnvVar variable : env) {
             Problems.require(Names.envNameProblem(field, variable.getName()));
             Problems.noNul(field + "." + variable.getName(), variable.getValue());
@@ -348,9 +348,7 @@ public final class JobAdmission {
             if (!names.add(variable.getName())) {
                 throw Problems.invalid(Names.message(field, variable.getName(), "given once"));
             }
-            chars += variable.getName().length() + variable.getValue().length();
         }
-        Problems.range(field + " characters", chars, 0, JobLimits.ENV_CHARS_MAX);
         return env.stream().sorted(Comparator.comparing(EnvVar::getName)).toList();
     }
 

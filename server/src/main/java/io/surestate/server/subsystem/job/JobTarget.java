@@ -75,12 +75,15 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
         List<Dependency> given = Dependency.listOf(job.getSpec().getDependencies());
         Visibility caller = new Visibility(Callers.currentOrNobody());
         List<Dependency> resolved = given.stream()
-                .map(one -> one.on(names.preferringOwn(one.job(), caller)))
-                .map(one -> names.find(one.job()).isPresent()
-                        ? one
-                        : scope.find(view, one.job())
-                                .map(other -> one.on(other.getUid()))
-                                .orElse(one))
+                .map(one -> {
+                    JobResolver.Meant meant = names.preferringOwn(one.job(), caller);
+                    return one.on(
+                            meant.job().isPresent()
+                                    ? meant.id()
+                                    : scope.find(view, meant.id())
+                                            .map(Job::getUid)
+                                            .orElse(meant.id()));
+                })
                 .toList();
         return resolved.equals(given)
                 ? job

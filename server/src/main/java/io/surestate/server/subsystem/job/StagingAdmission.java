@@ -77,7 +77,9 @@ final class StagingAdmission {
             for (JobInput.Builder input : group.getInputsBuilderList()) {
                 Job source = scope.require(
                         view,
-                        new JobResolver(view, job.getTenant()).preferringOwn(input.getJob(), Visibility.current()));
+                        new JobResolver(view, job.getTenant())
+                                .preferringOwn(input.getJob(), Visibility.current())
+                                .id());
                 Authorizer.requireOwner(source);
                 input.setJob(source.getUid()).setName(input.getName().isEmpty() ? source.getName() : input.getName());
                 if (awaited.add(source.getUid())) {

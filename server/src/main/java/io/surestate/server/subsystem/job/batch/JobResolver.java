@@ -28,34 +28,21 @@ public record JobResolver(StateView view, String tenant) {
                 .or(() -> resolve(job, this::find));
     }
 
-    /**
-     * Returns the id with a member's own job in place of its name, if a colleague has used that name since. Other ids are returned as
-     * they are.
-     */
-    public String preferringOwn(String id, Visibility visibility) {
-        if (!hasOwnNames(visibility)) {
-            return id;
-        }
+    /** Holds what an id means to a caller: the job, and an id by which anybody would find that. */
+    public record Meant(String id, Optional<Job> job) {}
+
+    /** Works like {@link #find}, but a name means a member's own job, also if a colleague has used that name since. */
+    public Meant preferringOwn(String id, Visibility visibility) {
         String name = ElementName.parse(id).map(ElementName::array).orElse(id);
-        return find(name)
-                .flatMap(found -> ownNamesake(name, found, visibility))
-                .map(own -> own.getUid() + id.substring(name.length()))
-                .orElse(id);
-    }
-
-    /** As above, for the job that {@link #find} has returned for a name. */
-    Job preferringOwn(String name, Job found, Visibility visibility) {
-        return ownNamesake(name, found, visibility).orElse(found);
-    }
-
-    private static boolean hasOwnNames(Visibility visibility) {
-        return visibility.isMember() && !visibility.isWholePortal();
-    }
-
-    private Optional<Job> ownNamesake(String name, Job found, Visibility visibility) {
-        return hasOwnNames(visibility) && found.getName().equals(name) && !visibility.owns(found.getPrincipal())
-                ? newestFinished(name, visibility.caller().getPrincipal())
-                : Optional.empty();
+        Optional<Job> found = find(name);
+        Optional<Job> own = found.filter(job -> visibility.isMember()
+                        && !visibility.isWholePortal()
+                        && job.getName().equals(name)
+                        && !visibility.owns(job.getPrincipal()))
+                .flatMap(_ -> newestFinished(name, visibility.caller().getPrincipal()));
+        String meant =
+                own.map(job -> job.getUid() + id.substring(name.length())).orElse(id);
+        return new Meant(meant, name.equals(id) ? own.or(() -> found) : find(meant));
     }
 
     private Optional<Job> newestFinished(String name, String owner) {

@@ -91,9 +91,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
         String index = id.substring(head.length());
         return JobResolver.byUid(view, head)
                 .filter(this::isVisible)
-                .or(() -> own.find(head)
-                        .map(found -> own.preferringOwn(head, found, visibility))
-                        .filter(this::isVisible))
+                .or(() -> own.preferringOwn(head, visibility).job().filter(this::isVisible))
                 .or(() -> numbered(view, head).filter(this::isVisible).findFirst())
                 .or(() -> Optional.of(namesakes(view, head))
                         .filter(jobs -> jobs.size() == 1)
@@ -104,7 +102,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
                 // An element may outlast its array in history.
                 .or(() -> index.isEmpty()
                         ? Optional.empty()
-                        : own.find(own.preferringOwn(id, visibility)).filter(this::isVisible));
+                        : own.preferringOwn(id, visibility).job().filter(this::isVisible));
     }
 
     /** Whether the id is the name or uid of a live job of the tenant, which apply finds by itself. */
