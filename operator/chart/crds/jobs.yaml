@@ -95,10 +95,10 @@ spec:
                 workingDir: {description: "Working directory, an absolute path. Default: `submitDir`, else an empty directory of the task's own.", type: string}
                 working_dir: {description: "This is another spelling of workingDir.", type: string}
                 topology:
-                  description: "Constraint on all groups together; only `pack`, `required` and `within` are allowed. Default: none."
+                  description: "Constraint on all groups together; slices and `spread` are not allowed. Default: none."
                   type: object
                   properties:
-                    pack: {description: "Topology level, such as `rack`: prefer to place all tasks in one domain of it. Default: none.", type: string}
+                    pack: {description: "Topology level, such as `rack`, or `node`: prefer to place all tasks in one domain of it. Default: none.", type: string}
                     required: {description: "Make `pack` mandatory. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     within: {description: "Topology level of which one domain must hold all tasks. Default: none.", type: string}
                     sliceTasks: {description: "Number of consecutive ranks that must share one domain of `sliceLevel`. Must divide `count`, `minCount` and `targetCount`. Default: 0, no slices.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -108,6 +108,8 @@ spec:
                     spread: {description: "Topology level over whose domains the tasks are spread, or `node`. With slices only `node`, and only in a group that is not elastic and has no spares. Default: none.", type: string}
                     maxPerDomain: {description: "With `spread`, the maximum number of tasks per domain; up to 10,000. Default: 1.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     max_per_domain: {description: "This is another spelling of maxPerDomain.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
+                    mixedVendors: {description: "Let these tasks have GPUs of any vendors. Default: false, all GPUs of a job are of one vendor, unless its requests name different vendors or their models.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                    mixed_vendors: {description: "This is another spelling of mixedVendors.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 minCount: {description: "Makes the group elastic: the fewest tasks it can run with, 1 to `count`. Default: `count`.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 min_count: {description: "This is another spelling of minCount.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 targetCount: {description: "Number of tasks currently wanted, `minCount` to `count`; a resize changes it. Default: `count`.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -377,7 +379,7 @@ spec:
                         description: "Topology constraints of this group. Default: the rules of the job's type."
                         type: object
                         properties:
-                          pack: {description: "Topology level, such as `rack`: prefer to place all tasks in one domain of it. Default: none.", type: string}
+                          pack: {description: "Topology level, such as `rack`, or `node`: prefer to place all tasks in one domain of it. Default: none.", type: string}
                           required: {description: "Make `pack` mandatory. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                           within: {description: "Topology level of which one domain must hold all tasks. Default: none.", type: string}
                           sliceTasks: {description: "Number of consecutive ranks that must share one domain of `sliceLevel`. Must divide `count`, `minCount` and `targetCount`. Default: 0, no slices.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -387,6 +389,8 @@ spec:
                           spread: {description: "Topology level over whose domains the tasks are spread, or `node`. With slices only `node`, and only in a group that is not elastic and has no spares. Default: none.", type: string}
                           maxPerDomain: {description: "With `spread`, the maximum number of tasks per domain; up to 10,000. Default: 1.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                           max_per_domain: {description: "This is another spelling of maxPerDomain.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
+                          mixedVendors: {description: "Let these tasks have GPUs of any vendors. Default: false, all GPUs of a job are of one vendor, unless its requests name different vendors or their models.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                          mixed_vendors: {description: "This is another spelling of mixedVendors.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       minCount: {description: "Makes the group elastic: the fewest tasks it can run with, 1 to `count`. Default: `count`.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                       min_count: {description: "This is another spelling of minCount.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                       targetCount: {description: "Number of tasks currently wanted, `minCount` to `count`; a resize changes it. Default: `count`.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}

@@ -10,6 +10,7 @@ import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.Fit;
+import io.surestate.scheduler.capacity.GpuVendors;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
@@ -372,6 +373,10 @@ final class CapacityCache {
     /** Returns a node's index in the capacity, if it was in any view. */
     OptionalInt indexOf(String node) {
         return capacity.indexOf(node);
+    }
+
+    GpuVendors vendors() {
+        return capacity.vendors();
     }
 
     NodeRow row(int node) {

@@ -9,19 +9,27 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.capacity.Claims;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DeviceClass;
 import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.capacity.Fit;
+import io.surestate.scheduler.capacity.GpuVendors;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.PolicyFactory;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The default scheduler: places gangs in the given order by policy and topology, each with at least its minimum size or
@@ -119,13 +127,75 @@ public final class DefaultScheduler implements Scheduler {
         consumablesBeforeLast = rows.consumables();
         lastTasks = List.of();
         for (JobSpec variant : gang.variants()) {
-            lastTasks = gang.joined().isEmpty() ? start(variant, gang.domainsMax(), scope) : grow(gang, variant, scope);
-
+            lastTasks = onOneVendor(gang, variant, scope);
             if (!lastTasks.isEmpty()) {
                 return Optional.of(variant);
             }
         }
         return Optional.empty();
+    }
+
+    /** A gang keeps its vendor. One that has none takes the policy's choice, unless that is mixed. */
+    private List<TaskPlacement> onOneVendor(PendingGang gang, JobSpec variant, NodeScope scope) {
+        Map<String, JobSpec> byVendor = OneVendor.alternatives(variant, rows.vendors());
+        if (byVendor.isEmpty()) {
+            return tasks(gang, variant, scope);
+        }
+        Set<String> held = new TreeSet<>();
+        gang.joined().stream()
+                .filter(task -> OneVendor.binds(variant, task.group()))
+                .forEach(task -> held.addAll(task.vendors()));
+        held.remove("");
+        if (!held.isEmpty()) {
+            return best(gang, held.stream().filter(byVendor::containsKey).map(byVendor::get), scope);
+        }
+        List<TaskPlacement> tasks = tasks(gang, variant, scope);
+        Set<String> chosen = vendors(variant, tasks);
+        if (tasks.isEmpty() || (chosen.size() < 2 && byVendor.keySet().containsAll(chosen))) {
+            return tasks;
+        }
+        rows.undo(tasks, consumablesBeforeLast);
+        chosen.addAll(byVendor.keySet());
+        return best(gang, chosen.stream().filter(byVendor::containsKey).map(byVendor::get), scope);
+    }
+
+    /** Returns the vendors of the GPUs that must be of one, in the order of the tasks. */
+    private Set<String> vendors(JobSpec variant, List<TaskPlacement> tasks) {
+        Set<String> vendors = new LinkedHashSet<>();
+        for (TaskPlacement task : tasks) {
+            Fit fit = task.place().fit();
+            for (int at = 0; at < fit.deviceCount() && OneVendor.binds(variant, task.group()); at++) {
+                DeviceClass device = rows.row(task.place().node()).deviceClass(fit.devicePosition(at));
+                if (GpuVendors.counts(device)) {
+                    vendors.add(device.vendor());
+                }
+            }
+        }
+        return vendors;
+    }
+
+    /** Takes the first of the requests that get the most tasks, on the fewest domains. */
+    private List<TaskPlacement> best(PendingGang gang, Stream<JobSpec> alternatives, NodeScope scope) {
+        record Trial(JobSpec request, int tasks, int domains) {}
+        List<JobSpec> requests = alternatives.toList();
+        if (requests.size() == 1) {
+            return tasks(gang, requests.getFirst(), scope);
+        }
+        List<Trial> trials = new ArrayList<>();
+        for (JobSpec request : requests) {
+            List<TaskPlacement> tasks = tasks(gang, request, scope);
+            trials.add(new Trial(request, tasks.size(), gang.joined().isEmpty() ? lastDomains : 0));
+            rows.undo(tasks, consumablesBeforeLast);
+        }
+        return trials.stream()
+                .filter(trial -> trial.tasks() > 0)
+                .min(Comparator.comparingInt((Trial trial) -> -trial.tasks()).thenComparingInt(Trial::domains))
+                .map(trial -> tasks(gang, trial.request(), scope))
+                .orElse(List.of());
+    }
+
+    private List<TaskPlacement> tasks(PendingGang gang, JobSpec variant, NodeScope scope) {
+        return gang.joined().isEmpty() ? start(variant, gang.domainsMax(), scope) : grow(gang, variant, scope);
     }
 
     /** Counts the innermost domains of the gang that was last started or probed, or returns 0 if its tasks need not be close. */
@@ -163,8 +233,16 @@ public final class DefaultScheduler implements Scheduler {
         if (gang.variants().isEmpty()) {
             return "no accelerator model satisfies the request";
         }
-        List<GangRequest> requests = requests(gang.variants().get(0));
-        return rows.misfit(requests.getLast(), gang.avoided().allowed(scope));
+        JobSpec variant = gang.variants().get(0);
+        NodeScope allowed = gang.avoided().allowed(scope);
+        Map<String, JobSpec> byVendor = OneVendor.alternatives(variant, rows.vendors());
+        if (byVendor.isEmpty() || !fitsAsItIs(variant, allowed) || fits(variant, allowed)) {
+            return rows.misfit(requests(variant).getLast(), allowed);
+        }
+        return byVendor.entrySet().stream()
+                .map(one -> "; with " + one.getKey() + ", "
+                        + rows.misfit(requests(one.getValue()).getLast(), allowed))
+                .collect(Collectors.joining("", "its GPUs must be of one vendor", ""));
     }
 
     /** Returns the budget or fabric pool that alone keeps the first alternative of a pending gang from fitting. */
@@ -178,8 +256,14 @@ public final class DefaultScheduler implements Scheduler {
 
     /** Returns whether a request fits at its minimum size. */
     public boolean fits(JobSpec variant, NodeScope scope) {
-        List<GangRequest> requests = requests(variant);
-        return rows.fits(requests.getLast().smallest(), scope);
+        Map<String, JobSpec> byVendor = OneVendor.alternatives(variant, rows.vendors());
+        return byVendor.isEmpty()
+                ? fitsAsItIs(variant, scope)
+                : byVendor.values().stream().anyMatch(request -> fitsAsItIs(request, scope));
+    }
+
+    private boolean fitsAsItIs(JobSpec request, NodeScope scope) {
+        return rows.fits(requests(request).getLast().smallest(), scope);
     }
 
     /** Returns how much of a budget or fabric pool the plan has left. */

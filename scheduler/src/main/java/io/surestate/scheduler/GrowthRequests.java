@@ -1,6 +1,7 @@
 package io.surestate.scheduler;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.field.Spreads;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
@@ -111,6 +112,10 @@ final class GrowthRequests {
         Topology.Builder beside = tasks.toBuilder().clearSliceTasks().clearSliceLevel();
         if (tasks.getSliceTasks() > 0) {
             beside.setPack(tasks.getSliceLevel());
+        }
+        if (beside.getPack().equals(Spreads.NODE) && !tasks.getRequired()) {
+            // A spare on the task's own node would be lost with it.
+            beside.clearPack();
         }
         return beside.setRequired(!beside.getPack().isEmpty()).build();
     }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.filter.FileSystemFilter;
 import io.surestate.scheduler.filter.NamedChannelFilter;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A job attempt awaiting placement, or a running one that wants to grow.
@@ -116,11 +117,12 @@ public record PendingGang(
      * An allocated task or spare.
      *
      * @param domains are those of its node, which a view does not list while it takes no work
+     * @param vendors are those of its GPUs
      */
-    public record Joined(String group, int index, String node, List<Domain> domains) {
-        /** Creates one whose node is in the view. */
+    public record Joined(String group, int index, String node, List<Domain> domains, Set<String> vendors) {
+        /** Creates one whose node is in the view, and whose vendor is unknown. */
         public Joined(String group, int index, String node) {
-            this(group, index, node, List.of());
+            this(group, index, node, List.of(), Set.of());
         }
     }
 

@@ -29,6 +29,7 @@ public final class ClusterCapacity {
     private final DomainAccount domains = new DomainAccount();
     private final Map<String, Integer> indices = new LinkedHashMap<>();
     private final BandwidthRanks bandwidths = new BandwidthRanks();
+    private final GpuVendors vendors = new GpuVendors();
     private long[] lastChanges;
 
     /** Repeats what each row has free of its devices. On a full cluster that rules out most nodes, without a look at their rows. */
@@ -40,10 +41,15 @@ public final class ClusterCapacity {
     /** Takes the rows in any order. Their names must be distinct. */
     public ClusterCapacity(Collection<NodeRow> rows) {
         nodes.addAll(rows);
-        rows.forEach(row -> bandwidths.count(row, 1));
+        rows.forEach(row -> count(row, 1));
         sort();
         lastChanges = new long[nodes.size()];
         devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
+    }
+
+    private void count(NodeRow row, int sign) {
+        bandwidths.count(row, sign);
+        vendors.count(row, sign);
     }
 
     private void sort() {
@@ -87,6 +93,10 @@ public final class ClusterCapacity {
     /** Counts the changes after which a node that is unchanged may have another {@link #rank}. */
     public long rerankCount() {
         return bandwidths.version();
+    }
+
+    public GpuVendors vendors() {
+        return vendors;
     }
 
     public DomainAccount domains() {
@@ -140,7 +150,7 @@ public final class ClusterCapacity {
             throw new IllegalArgumentException(Names.message("node", row.name(), "a name that is not in use"));
         }
         nodes.add(-at - 1, row);
-        bandwidths.count(row, 1);
+        count(row, 1);
         reindexed();
     }
 
@@ -148,7 +158,7 @@ public final class ClusterCapacity {
     public void addAll(Collection<NodeRow> rows) {
         if (!rows.isEmpty()) {
             nodes.addAll(rows);
-            rows.forEach(row -> bandwidths.count(row, 1));
+            rows.forEach(row -> count(row, 1));
             sort();
             reindexed();
         }
@@ -157,14 +167,17 @@ public final class ClusterCapacity {
     /** Replaces the row of the same name; indices are unchanged. Returns its index. */
     public int replace(NodeRow row) {
         int at = existing(row.name());
-        bandwidths.replace(nodes.set(at, row), row);
+        NodeRow before = nodes.set(at, row);
+        bandwidths.replace(before, row);
+        vendors.count(row, 1);
+        vendors.count(before, -1);
         touch(at);
         return at;
     }
 
     /** Removes a node; the indices of those with greater names move. */
     public void remove(String name) {
-        bandwidths.count(nodes.remove(existing(name)), -1);
+        count(nodes.remove(existing(name)), -1);
         reindexed();
     }
 

@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The topology tree over node indices. It has the levels that the nodes declare, to any depth, and a node may lack
  * some. It is invalid once indices change. Immutable.
  */
 public final class Fabric {
-    /** This level for {@code spread} needs no declaration, and has one domain for each node. */
+    /** This level needs no declaration, and has one domain for each node. */
     public static final String NODE = Spreads.NODE;
 
     /** This level stands for the innermost domain of each node, whatever its level is called. */
@@ -129,6 +130,11 @@ public final class Fabric {
         return levels.contains(level);
     }
 
+    /** Returns whether nodes declare the level, or it needs no declaration. */
+    public boolean knows(String level) {
+        return has(level) || level.equals(NODE);
+    }
+
     /** Returns the domains of a level in the order of their paths. An unknown level has none. */
     public List<FabricDomain> domains(String level) {
         if (has(level)) {
@@ -203,9 +209,7 @@ public final class Fabric {
 
     /** Returns this level, followed by those outside it. */
     public List<String> outwards(String level) {
-        List<String> outer = new ArrayList<>(levels.subList(0, levels.indexOf(level) + 1));
-        Collections.reverse(outer);
-        return outer;
+        return Stream.concat(Stream.of(level), above(level).reversed().stream()).toList();
     }
 
     /**

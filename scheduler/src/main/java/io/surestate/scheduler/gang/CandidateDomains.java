@@ -30,7 +30,7 @@ record CandidateDomains(SearchParts parts, NodeFiller group, int tasks, NodeSet 
     }
 
     private List<String> levels(Topology topology) {
-        if (!parts.fabric().has(topology.getPack())) {
+        if (!parts.fabric().knows(topology.getPack())) {
             return List.of();
         }
         return topology.getRequired()

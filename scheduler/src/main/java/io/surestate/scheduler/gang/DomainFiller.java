@@ -5,19 +5,53 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Places tasks of one group in the domains that the {@link DomainChooser} names. The chooser counts with upper bounds, so a
  * domain may take fewer, as under a power budget. The choice is then made again with what that domain really took.
+ *
+ * @param gathers whether close tasks also get the fewest nodes
  */
-record DomainFiller(SearchParts parts, NodeFiller nodes) {
+record DomainFiller(SearchParts parts, NodeFiller nodes, boolean gathers) {
     private static final int CHOICES_MAX = 32;
 
     /** Places up to this many tasks close together, and close to the job's own nodes. */
     List<ScoredPlacement> near(NodeSet scope, int tasks, NodeSet own) {
-        return parts.fabric().hasChoice() && tasks > 0
-                ? fill(rooms(Fabric.LEAF, scope, 1), Fabric.LEAF, 1, tasks, own)
-                : nodes.take(scope, tasks);
+        if (!parts.fabric().hasChoice() || tasks == 0) {
+            return onNodes(scope, tasks);
+        }
+        List<DomainRoom> rooms = rooms(Fabric.LEAF, scope, 1);
+        NodeSet roomy = gathers && own.size() == 0 ? nodes.amongFewest(scope, tasks) : scope;
+        List<ScoredPlacement> placements = fill(rooms, Fabric.LEAF, 1, tasks, own);
+        if (placements.size() < tasks || placements.stream().allMatch(one -> roomy.contains(one.node()))) {
+            return placements;
+        }
+        nodes.undo(placements);
+        List<ScoredPlacement> closer = fill(rooms(Fabric.LEAF, roomy, 1), Fabric.LEAF, 1, tasks, own);
+        if (closer.size() == tasks && isCloser(NodeFiller.nodes(closer), NodeFiller.nodes(placements))) {
+            return closer;
+        }
+        nodes.undo(closer);
+        return fill(rooms, Fabric.LEAF, 1, tasks, own);
+    }
+
+    /** Fewer nodes are worth no further domain of any level. */
+    private boolean isCloser(NodeSet one, NodeSet other) {
+        return one.size() < other.size()
+                && Stream.concat(Stream.of(Fabric.LEAF), parts.fabric().levels().stream())
+                        .allMatch(level -> span(level, one) <= span(level, other));
+    }
+
+    private long span(String level, NodeSet members) {
+        return members.stream()
+                .map(node -> parts.fabric().domainOf(level, node))
+                .distinct()
+                .count();
+    }
+
+    private List<ScoredPlacement> onNodes(NodeSet scope, int tasks) {
+        return gathers ? nodes.takeTogether(scope, tasks) : nodes.take(scope, tasks);
     }
 
     /** Places up to this many tasks that need not be close together. */
@@ -74,7 +108,7 @@ record DomainFiller(SearchParts parts, NodeFiller nodes) {
     private List<ScoredPlacement> take(DomainRoom room, int slice, int tasks, NodeSet own) {
         List<ScoredPlacement> taken = parts.fabric().span(room.nodes().stream()) > 1
                 ? near(room.nodes(), tasks, own)
-                : nodes.take(room.nodes(), tasks);
+                : onNodes(room.nodes(), tasks);
         int whole = taken.size() - taken.size() % slice;
         nodes.undo(taken.subList(whole, taken.size()));
         return taken.subList(0, whole);

@@ -104,9 +104,9 @@ final class Explanation {
         return Stream.of(
                         topology.getWithin(),
                         topology.getRequired() ? topology.getPack() : "",
-                        topology.getSpread().equals(Fabric.NODE) ? "" : topology.getSpread(),
+                        topology.getSpread(),
                         topology.getSliceLevel())
-                .filter(level -> !level.isEmpty() && !fabric.has(level))
+                .filter(level -> !level.isEmpty() && !fabric.knows(level))
                 .findFirst()
                 .map(level -> "no node names the level \"" + level + "\"; there are "
                         + (fabric.levels().isEmpty() ? "none" : String.join(", ", fabric.levels())));
@@ -139,8 +139,11 @@ final class Explanation {
                                 .thenComparingLong(domain -> nearest.inService(domain.nodes()))));
     }
 
-    private static String where(Optional<FabricDomain> mostFree) {
-        return mostFree.map(domain -> " in one " + domain.level() + ", the best being " + domain.path())
+    private String where(Optional<FabricDomain> mostFree) {
+        return mostFree.map(domain -> " in one " + domain.level() + ", the best being "
+                        + (fabric.has(domain.level())
+                                ? domain.path()
+                                : capacity.node(domain.nodes().get(0)).name()))
                 .orElse("");
     }
 
@@ -148,8 +151,8 @@ final class Explanation {
     private Optional<String> binding(Topology one, Topology other) {
         return Stream.of(one, other)
                 .flatMap(GroupRequest::requiredLevels)
-                .filter(fabric::has)
-                .max(Comparator.comparingInt(level -> fabric.levels().indexOf(level)));
+                .filter(fabric::knows)
+                .max(Comparator.comparingInt(level -> fabric.above(level).size()));
     }
 
     private Optional<String> spread(GroupRequest group, TaskCapacity count) {

@@ -33,7 +33,7 @@ final class GroupSearch {
         this.group = group;
         this.own = own;
         this.nodes = new NodeFiller(parts, group.shape(), group.topology());
-        this.domains = new DomainFiller(parts, nodes);
+        this.domains = new DomainFiller(parts, nodes, !gang.greedy());
     }
 
     /** Places all tasks and spares of the group in the scope, or none. Adjacent ranks are close together in the tree. */

@@ -41,7 +41,7 @@ public final class GrowthSearch {
         NodeFiller nodes = new NodeFiller(parts, request.shape(), request.topology());
         request.joined().values().forEach(nodes::count);
         NodeSet scope = bound(request, nodes, nodes.candidates(allowed));
-        DomainFiller domains = new DomainFiller(parts, nodes);
+        DomainFiller domains = new DomainFiller(parts, nodes, true);
         List<TaskPlacement> tasks = new ArrayList<>();
         if (request.topology().getSliceTasks() > 0) {
             slices(request, domains, scope, tasks);
@@ -80,7 +80,7 @@ public final class GrowthSearch {
 
     private List<String> requiredLevels(Topology topology) {
         List<String> levels = new ArrayList<>(
-                GroupRequest.requiredLevels(topology).filter(fabric::has).toList());
+                GroupRequest.requiredLevels(topology).filter(fabric::knows).toList());
         // The outer level comes first.
         Collections.reverse(levels);
         return levels;

@@ -84,6 +84,41 @@ final class NodeFiller {
         return scope.size() < capacity.size() ? placer.placeUpTo(shape, tasks, scope) : placer.placeUpTo(shape, tasks);
     }
 
+    /** Returns whether this many tasks are better off on few nodes. Those with devices are, whose links end at the node. */
+    private boolean gathers(int tasks) {
+        return tasks > 1 && shape.deviceCount() > 0 && !isLimited();
+    }
+
+    /** Returns the nodes that can be among the fewest for this many tasks, or all if that makes no difference. */
+    NodeSet amongFewest(NodeSet scope, int tasks) {
+        if (!gathers(tasks)) {
+            return scope;
+        }
+        NodeSet candidates = candidates(scope);
+        FewestNodes fewest = new FewestNodes(capacity, shape, candidates, tasks);
+        return fewest.matters() ? candidates.filter(fewest::suits) : scope;
+    }
+
+    /** Places up to this many tasks on the fewest nodes, of which the policy has the choice. */
+    List<ScoredPlacement> takeTogether(NodeSet scope, int tasks) {
+        List<ScoredPlacement> placements = new ArrayList<>();
+        if (gathers(tasks)) {
+            NodeSet candidates = candidates(scope);
+            FewestNodes fewest = new FewestNodes(capacity, shape, candidates, tasks);
+            int[] nodes = fewest.matters() ? placer.bestFirst(shape, candidates.filter(fewest::suits)) : new int[0];
+            // A node that does not suit now never will, so one walk finds all.
+            for (int at = 0; at < nodes.length && placements.size() < tasks; at++) {
+                if (fewest.suits(nodes[at])) {
+                    List<ScoredPlacement> taken = takeOn(nodes[at], tasks - placements.size());
+                    fewest.taken(nodes[at], taken.size());
+                    placements.addAll(taken);
+                }
+            }
+        }
+        placements.addAll(take(scope, tasks - placements.size()));
+        return placements;
+    }
+
     /** Places up to this many tasks, and lets the caller name another node in place of each that the policy prefers. */
     List<ScoredPlacement> take(NodeSet scope, int tasks, IntUnaryOperator instead) {
         if (isLimited()) {

@@ -4,10 +4,12 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Device;
-import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.AvoidedNodes;
@@ -77,7 +79,7 @@ public record Claimant(
         List<PendingGang.Joined> joined = Stream.concat(
                         entry.tasks().stream()
                                 .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
-                                .map(task -> joined(tracker, task.getGroup(), task.getIndex(), task.getNode())),
+                                .map(task -> joined(tracker, task)),
                         tracker.state().sparesOf(job.getUid()).stream().map(held -> joined(tracker, held)))
                 .toList();
         PendingGang gang = gang(tracker, job, job.getSpec(), joined, SuspectNodes.forGrowth(job));
@@ -137,20 +139,34 @@ public record Claimant(
     }
 
     private static PendingGang.Joined joined(UsageTracker tracker, Allocation held) {
-        return joined(tracker, held.getTask().getGroup(), held.getTask().getIndex(), held.getNode());
+        return joined(tracker, held.getTask().getGroup(), held.getTask().getIndex(), held.getNode(), held.getClaim());
     }
 
-    private static PendingGang.Joined joined(UsageTracker tracker, String group, int index, String node) {
-        return new PendingGang.Joined(group, index, node, tracker.spec(node).getDomainsList());
+    private static PendingGang.Joined joined(UsageTracker tracker, Task task) {
+        Claim claim = tracker.state()
+                .allocation(task.getNode(), task.getAllocationId())
+                .map(Allocation::getClaim)
+                .orElse(Claim.getDefaultInstance());
+        return joined(tracker, task.getGroup(), task.getIndex(), task.getNode(), claim);
+    }
+
+    private static PendingGang.Joined joined(UsageTracker tracker, String group, int index, String node, Claim claim) {
+        Set<String> vendors = devices(tracker, node, claim)
+                .filter(device -> device.getKind() == DeviceKind.DEVICE_KIND_GPU)
+                .map(Device::getVendor)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new PendingGang.Joined(group, index, node, tracker.spec(node).getDomainsList(), vendors);
+    }
+
+    private static Stream<Device> devices(UsageTracker tracker, String node, Claim claim) {
+        return tracker.spec(node).getDevicesList().stream()
+                .filter(device ->
+                        claim.getDevicesList().stream().anyMatch(share -> share.getOrdinal() == device.getOrdinal()));
     }
 
     /** Returns whether an allocation has the devices that this alternative asks for, so that the gang does not mix models. */
     private static boolean isOf(UsageTracker tracker, JobSpec variant, Allocation kept) {
-        Set<Integer> ordinals = kept.getClaim().getDevicesList().stream()
-                .map(DeviceShare::getOrdinal)
-                .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> models = tracker.spec(kept.getNode()).getDevicesList().stream()
-                .filter(device -> ordinals.contains(device.getOrdinal()))
+        Set<String> models = devices(tracker, kept.getNode(), kept.getClaim())
                 .map(Device::getModel)
                 .collect(Collectors.toCollection(TreeSet::new));
         return variant.getGroupsList().stream()

@@ -26,7 +26,8 @@ public enum Fragmentation {
 
     /** Returns how the free resources are fragmented for a request that does not fit, given a test of whether another would. */
     public static Optional<Fragmentation> of(JobSpec spec, Predicate<JobSpec> fits) {
-        JobSpec.Builder loose = spec.toBuilder().clearTopology();
+        JobSpec.Builder loose = spec.toBuilder();
+        loose.getTopologyBuilder().clearWithin().clearPack().clearRequired();
         loose.getGroupsBuilderList()
                 .forEach(group -> group.getTopologyBuilder()
                         .clearWithin()

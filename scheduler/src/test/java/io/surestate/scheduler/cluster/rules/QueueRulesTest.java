@@ -16,6 +16,9 @@ class QueueRulesTest {
     private static final int SEEDS_IN_CI = 150;
     private static final int FRESH_SEEDS = 2_000;
 
+    /** In this cluster a replacement waits beside borrowers, which hundreds of random ones may lack. */
+    private static final long REPLACEMENT_AT_REST = 98;
+
     @Test
     @Tag("slow")
     void theRulesHoldOnRandomClusters() {
@@ -49,7 +52,8 @@ class QueueRulesTest {
         long first = Long.getLong("rules.first", defaultFirst);
         int count = Integer.getInteger("rules.seeds", defaultCount);
         System.out.println("-Drules.first=" + first + " -Drules.seeds=" + count);
-        Findings findings = checkAll(LongStream.range(first, first + count));
+        Findings findings =
+                checkAll(LongStream.concat(LongStream.range(first, first + count), LongStream.of(REPLACEMENT_AT_REST)));
         assertThat(findings.overused())
                 .as("corners beyond their ceilings from the seed %d", first)
                 .isEmpty();

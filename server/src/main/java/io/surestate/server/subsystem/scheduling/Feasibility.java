@@ -195,11 +195,8 @@ public final class Feasibility {
                         Stream.of(requested.getTopology()),
                         requested.getGroupsList().stream().map(TaskGroup::getTopology))
                 .forEach(topology -> wanted.addAll(List.of(
-                        topology.getPack(),
-                        topology.getWithin(),
-                        topology.getSpread().equals(Fabric.NODE) ? "" : topology.getSpread(),
-                        topology.getSliceLevel())));
-        wanted.remove("");
+                        topology.getPack(), topology.getWithin(), topology.getSpread(), topology.getSliceLevel())));
+        wanted.removeAll(Set.of("", Fabric.NODE));
         if (wanted.isEmpty()) {
             return Optional.empty();
         }
