@@ -39,16 +39,18 @@ record PreferenceRule(Findings findings, Model model, Step step) {
         return gang.spec().getType() == JobType.JOB_TYPE_AI_TRAINING ? model.claimedGigabits(host) - total : total;
     }
 
-    /** A job does not wait for the nodes that it prefers. */
-    private boolean hasStoppingTasks(Host host) {
-        return model.allocations(host).anyMatch(one -> one.getState() == AllocationState.ALLOCATION_STATE_RELEASING);
+    /** A job neither waits for the nodes that it prefers, nor overrides a reservation for them. */
+    private boolean isAwaited(Host host) {
+        return model.allocations(host).anyMatch(one -> one.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
+                || model.reservations.stream()
+                        .anyMatch(one -> one.reserved().nodes().contains(host.name()));
     }
 
     private void check(Check check, Taker taker, int preferred) {
         Optional<List<Host>> better = (Held.nodes(step.placed()) & ~preferred) == 0
                 ? Optional.empty()
                 : Trial.entitled(model, taker)
-                        .onlyOn(preferred & ~model.nodes(this::hasStoppingTasks))
+                        .onlyOn(preferred & ~model.nodes(this::isAwaited))
                         .onRacks(step.racks())
                         .find(List.of(), 0);
         findings.check(

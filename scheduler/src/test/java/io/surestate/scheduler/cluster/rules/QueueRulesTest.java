@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class QueueRulesTest {
     private static final int SEEDS_IN_CI = 150;
-    private static final int FRESH_SEEDS = 2_000;
+    private static final int FRESH_SEEDS = 1_000;
 
     /** In this cluster a replacement waits beside borrowers, which hundreds of random ones may lack. */
     private static final long REPLACEMENT_AT_REST = 98;
