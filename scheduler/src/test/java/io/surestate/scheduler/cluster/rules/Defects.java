@@ -18,7 +18,6 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -31,7 +30,7 @@ final class Defects {
     /** Returns a queue that sees each state with these changes. */
     private static Defect seeing(Function<ClusterState, Stream<Change>> changes) {
         // The queue takes another instance for a further change, and would never come to rest.
-        Map<ClusterState, ClusterState> seen = new IdentityHashMap<>();
+        IdentityHashMap<ClusterState, ClusterState> seen = new IdentityHashMap<>();
         return new Defect() {
             @Override
             public ClusterState seen(ClusterState state) {
