@@ -6,6 +6,7 @@ import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.capacity.GpuVendors;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class OneVendor {
                 byVendor.put(vendor, on(spec, vendor));
             }
         }
-        return byVendor;
+        return Collections.unmodifiableMap(byVendor);
     }
 
     /** Returns whether the GPUs of the group of this name must be of the gang's vendor. */

@@ -58,7 +58,7 @@ final class ShareReplay {
 
     /** Takes the tenants as weights with their work, such as {@code 3 NODES 1 GANGS}. */
     static List<Tenant> tenants(String mix) {
-        String[] words = mix.split(" ");
+        String[] words = mix.split(" ", -1);
         return IntStream.range(0, words.length / 2)
                 .mapToObj(at -> new Tenant(Integer.parseInt(words[2 * at]), Work.valueOf(words[2 * at + 1])))
                 .toList();
@@ -130,7 +130,7 @@ final class ShareReplay {
                 elastic.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
                 yield elastic;
             }
-            case MIXED -> job(tenant, Work.values()[random.nextInt(Work.MIXED.ordinal())], limit);
+            case MIXED -> job(tenant, Work.values()[random.nextInt(Work.values().length - 1)], limit);
         };
     }
 }
