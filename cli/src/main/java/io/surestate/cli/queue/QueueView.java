@@ -35,12 +35,11 @@ final class QueueView {
             parts.add(jobs(queue.getJobsList(), ages) + andMore(more));
         } else if (more > 0) {
             parts.add("Queued: " + Words.counted(more, "job") + "\n");
-        } else if (queue.getPendingRegionJobs() == 0) {
+        } else if (queue.getPendingRegionJobs() + queue.getPendingNominatedJobs() == 0) {
             parts.add("No job is queued.\n");
         }
-        if (queue.getPendingRegionJobs() > 0) {
-            parts.add(regionJobs(queue));
-        }
+        if (queue.getPendingNominatedJobs() > 0) { parts.add(unqueued("Nominated", queue.getPendingNominatedJobs(), queue.getNominatedJobsList())); }
+ if (queue.getPendingRegionJobs() > 0) { parts.add(unqueued("Waiting for or in other regions", queue.getPendingRegionJobs(), queue.getRegionJobsList())); }
         if (queue.getForecastAgeMillis() > 0) {
             parts.add("As of " + ExplanationView.ago(queue.getForecastAgeMillis())
                     + "; newer jobs come last. Use --complete for the present order.\n");
@@ -52,11 +51,9 @@ final class QueueView {
         return more == 0 ? "" : "and " + more + " more\n";
     }
 
-    private static String regionJobs(GetQueueResponse queue) {
-        String heading =
-                "Waiting for or in other regions: " + Words.counted(queue.getPendingRegionJobs(), "job") + "\n";
+    private static String unqueued(String kind, int count, List<QueueEntry> jobs) { String heading = kind + ": " + Words.counted(count, "job") + "\n";
         Table table = new Table("JOB", "TENANT", "PRIORITY", "LIMIT", "WAITS FOR");
-        for (QueueEntry job : queue.getRegionJobsList()) {
+        for (QueueEntry job : jobs) {
             table.row(
                     job.getName(),
                     job.getTenant(),
@@ -64,9 +61,9 @@ final class QueueView {
                     job.getTimeLimitMillis() == 0 ? "" : Ages.length(job.getTimeLimitMillis()),
                     job.getReason());
         }
-        return queue.getRegionJobsCount() == 0
+        return jobs.isEmpty()
                 ? heading
-                : heading + table + andMore(queue.getPendingRegionJobs() - queue.getRegionJobsCount());
+                : heading + table + andMore(count - jobs.size());
     }
 
     private static String shares(List<TenantStatus> tenants) {

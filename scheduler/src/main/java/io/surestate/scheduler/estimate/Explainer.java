@@ -28,9 +28,9 @@ import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.cluster.reason.DeviceConditionReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.QuarantineReason;
-import io.surestate.scheduler.cluster.reason.RestartReason;
 import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FileSystems;
 import io.surestate.scheduler.cluster.usage.ImexShortage;
@@ -130,8 +130,7 @@ public final class Explainer {
         if (phase == JobPhase.JOB_PHASE_NOMINATED) {
             return explanation
                     .setReason(
-                            RestartReason.of(job).orElse("its resources are nominated for it and still being released"))
-                    .build();
+                            NominationReason.of(present, job)).build();
         }
         Optional<String> gate = GateReason.of(present, job);
         boolean awaitsTurn = JobFacts.isQueued(job)

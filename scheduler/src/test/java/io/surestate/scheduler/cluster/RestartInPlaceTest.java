@@ -20,7 +20,7 @@ import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.StallJob;
-import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.cluster.Restore;
@@ -122,7 +122,7 @@ class RestartInPlaceTest {
         queueUrgentJob();
         cluster.fail("train", CRASH);
         pass(500);
-        assertThat(RestartReason.code(job())).isEqualTo(WaitCode.WAIT_CODE_RETRY_BACKOFF);
+        assertThat(NominationReason.code(job())).isEqualTo(WaitCode.WAIT_CODE_RETRY_BACKOFF);
         assertThat(cluster.runningNames()).isEmpty();
         pass(500);
         assertThat(cluster.nodesOf("train")).isEqualTo(nodes);
@@ -162,7 +162,7 @@ class RestartInPlaceTest {
         queueUrgentJob();
         lose(nodes.get(1));
         pass(WAIT - 1);
-        assertThat(RestartReason.code(job())).isEqualTo(WaitCode.WAIT_CODE_REPLACEMENT);
+        assertThat(NominationReason.code(job())).isEqualTo(WaitCode.WAIT_CODE_REPLACEMENT);
         assertThat(Explainer.explain(cluster.snapshot("train"), job()).getReason())
                 .contains("replacement node for 1 task");
         pass(1);
@@ -331,7 +331,7 @@ class RestartInPlaceTest {
         reserveInAnHour(nodes.get(1));
         cluster.fail("train", CRASH);
         pass(1_000);
-        assertThat(RestartReason.of(job()))
+        assertThat(NominationReason.ofRestart(job()))
                 .hasValueSatisfying(why -> assertThat(why).contains("coming reservation"));
         pass(JobLimits.SUSPECT_WAIT_MILLIS);
         assertThat(cluster.nodesOf("train")).isEqualTo(nodes);

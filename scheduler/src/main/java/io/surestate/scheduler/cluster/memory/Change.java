@@ -54,7 +54,7 @@ public enum Change {
     PRIORITY(Dependency.RESERVATIONS),
     /** A replica that has become ready may let another be preempted. */
     REPLICAS(Dependency.RESERVATIONS),
-    /** A minimum run time, or a wait for the {@code minReady} of a service, is over. */
+    /** A minimum run time, a wait for the {@code minReady} of a service, or one for a task to stop is over. */
     PROTECTION(Dependency.RESERVATIONS),
 
     /** A job has entered or left the queue, or has changed in it. */

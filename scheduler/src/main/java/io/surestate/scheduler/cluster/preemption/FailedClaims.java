@@ -29,7 +29,8 @@ final class FailedClaims {
     /** @param holder is the uid of a job for which something is reserved. It may use more than the others */
     record Queued(LimitedRequest jobs, Optional<String> holder) implements Claimants {}
 
-    record Restarting(String uid) implements Claimants {}
+    /** This is a gang that restarts in place, or one whose victims do not stop. */
+ record Nominated(String uid) implements Claimants {}
 
     record Growing(String uid, long generation, boolean waitsForDomain, List<OpenNodes.Kept> kept)
             implements Claimants {}

@@ -5,6 +5,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
@@ -48,7 +49,8 @@ final class PreemptionPlan {
 
     private final Set<Victim.Kind> kinds = EnumSet.noneOf(Victim.Kind.class);
     private final Map<String, Integer> lowestPriorities = new TreeMap<>();
-    private long lastProtection;
+    private List<Eviction> withdrawal = List.of();
+ private long lastProtection;
     private int placements;
     private int evictions;
 
@@ -155,12 +157,21 @@ final class PreemptionPlan {
         return budgets;
     }
 
+    /** Takes the nominations from the job that will be its only claimant. The ledger withdraws them all with the first. */
+    void withdraw(Job job) {
+        List<Allocation> nominations = tracker.state().nominatedFor(job.getUid());
+        boolean runs = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        views.commit(List.of(), nominations);
+        usage.add(tracker.rules().accounts(job), tracker.held(nominations), -1, runs ? 0 : -1);
+        withdrawal = JobFacts.evictions(nominations.subList(0, 1), "the tasks in its way do not stop");
+    }
+
     /** Adds a claimant with its evictions as one gang, so that nothing is evicted unless it gets its resources. Returns false if there is no room. */
     boolean add(Claimant claimant, Preemption preemption) {
         VictimSet victims = preemption.victims();
         GangPlacement.Builder gang = preemption.placement().toBuilder()
-                .setNominate(true)
-                .setNominateGrowth(claimant.kind() == Claimant.Kind.GROWTH);
+                .addAllEvictions(withdrawal).setNominate(true)
+                .setPredictedRunMillis(withdrawal.isEmpty() ? 0 : claimant.job().getStatus().getPredictedRunMillis()).setNominateGrowth(claimant.kind() == Claimant.Kind.GROWTH);
         List<Allocation> ended = new ArrayList<>();
         for (RunningGang victim : victims.gangs()) {
             boolean byPriority = victim.job.getTenant().equals(claimant.job().getTenant())
@@ -174,7 +185,7 @@ final class PreemptionPlan {
             gang.addAllEvictions(
                     preemption.rights().overridesMinReady(victim) ? MinReadyWaits.forced(ofVictim) : ofVictim);
         }
-        if (evictions + ended.size() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX
+        if (evictions + withdrawal.size() + ended.size() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX
                 || placements + gang.getPlacementsCount() > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             return false;
         }

@@ -35,6 +35,7 @@ public final class Preemptor {
     private final PendingJobs pending;
     private final RunningGangs running;
     private final DeferredReclaims deferred;
+ private final SlowVictims slow;
     private final FailedClaims failedStarts;
     private final FailedClaims failedGrowth;
     private final DefaultScheduler withAll;
@@ -50,7 +51,8 @@ public final class Preemptor {
         this.tracker = tracker;
         this.pending = pending;
         this.running = new RunningGangs(tracker);
-        this.failedStarts = new FailedClaims(tracker);
+        this.slow = new SlowVictims(tracker, this::reconsiderAt);
+ this.failedStarts = new FailedClaims(tracker);
         this.failedGrowth = new FailedClaims(tracker);
         this.withAll = tracker.probing();
         this.withSome = tracker.probing();
@@ -87,7 +89,7 @@ public final class Preemptor {
 
     /**
      * Takes the turn that is due. It evicts the jobs of other tenants from the nodes of windows that have begun. Otherwise it makes room
-     * for the first of these gangs that lack tasks for a restart in place, or else for queued jobs.
+     * for a job whose victims do not stop, for the first of these gangs that lack tasks for a restart in place, or else for queued jobs.
      */
     public List<GangPlacement> forStarts(OpenNodes open, NodeSignals signals, List<JobEntry> restarting) {
         dueAt = ClusterTime.NEVER;
@@ -96,11 +98,12 @@ public final class Preemptor {
             schedule(open.now(), true);
             return evictions;
         }
-        List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> {
-            restarting.forEach(turn::offerRestart);
+        List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> { slow.claimants(open.calendar().now()).forEach(turn::offerAgain);
+ restarting.forEach(turn::offerRestart);
             turn.offerBlockedJobs();
         });
-        schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
+        gangs.stream().map(GangPlacement::getJobUid).filter(uid -> !tracker.state().nominatedFor(uid).isEmpty()).forEach(slow::turned);
+ schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
         return gangs;
     }
 
@@ -162,7 +165,7 @@ public final class Preemptor {
     PreemptionPlan beginPlan(long now) {
         List<RunningGang> gangs = running.list(now);
         gangs.forEach(gang -> protectionEnds(gang.protectedUntil, now));
-        views = Optional.of(new FutureViews(tracker.state(), tracker.nodes(), List.of(), true, Set.of(), views));
+        views = Optional.of(new FutureViews(tracker.state(), tracker.nodes(), slow.overdue(now), true, Set.of(), views));
         return new PreemptionPlan(tracker, gangs, views.get(), withAll, withSome);
     }
 
@@ -180,10 +183,9 @@ public final class Preemptor {
     }
 
     private void protectionEnds(long end, long now) {
-        if (end > now && end < tracker.memory().expectedAt(Change.PROTECTION)) {
-            tracker.memory().expect(Change.PROTECTION, end);
-        }
-    }
+        if (end > now) { reconsiderAt(end); } }
+
+ private void reconsiderAt(long timestamp) { tracker.memory().expect(Change.PROTECTION, Math.min(timestamp, tracker.memory().expectedAt(Change.PROTECTION))); }
 
     public BlockedPreemptions blocked() {
         return blocked;

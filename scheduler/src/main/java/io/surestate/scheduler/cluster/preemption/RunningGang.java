@@ -32,15 +32,18 @@ final class RunningGang {
     /** Holds the parts that earlier gangs of the plan take. */
     final Set<Victim> taken = new LinkedHashSet<>();
 
-    private final long restartMillis;
+    private final long pauseMillis;
     private final long unsavedMillis;
 
     /** Holds the size of the tasks that the plan leaves it. */
     private double size;
 
-    /** @param held is what each of the parts holds, by their importance */
+    /**
+ * @param held is what each of the parts holds, by their importance
+ * @param stopMillis is how long its tasks may take to stop
+ */
     RunningGang(
-            Job job, ClassRules rules, GangParts parts, List<TenantUsage.Held> held, Guarantees guarantees, long now) {
+            Job job, ClassRules rules, GangParts parts, List<TenantUsage.Held> held, Guarantees guarantees, long stopMillis, long now) {
         this.job = job;
         this.priority = rules.priority(job);
         this.parts = parts;
@@ -57,7 +60,7 @@ final class RunningGang {
         this.size = workingSize();
         long saved = Math.max(
                 JobFacts.startedAt(job), job.getStatus().getCheckpoint().getCommittedMillis());
-        this.restartMillis = Math.max(1, JobFacts.restartMillis(job.getSpec()));
+        this.pauseMillis = stopMillis + JobFacts.restartMillis(job.getSpec());
         this.unsavedMillis = savesWhenStopped(job) ? 0 : Math.max(0, now - saved);
     }
 
@@ -89,12 +92,13 @@ final class RunningGang {
                 && !job.getStatus().getCompleting();
     }
 
-    /** Returns the gang's size times the time that it loses. It restarts when it shrinks, and a stop also costs the work that is not saved. */
+    /** Returns the gang's size times the time that it loses. Its tasks stop and restart when it shrinks, and a stop of the whole also costs the
+ * work that is not saved. */
     double harm(Victim.Kind kind) {
         return switch (kind) {
             case SPARE -> 0;
-            case PART -> size * restartMillis;
-            case WHOLE -> size * (restartMillis + unsavedMillis);
+            case PART -> size * pauseMillis;
+            case WHOLE -> size * (pauseMillis + unsavedMillis);
         };
     }
 

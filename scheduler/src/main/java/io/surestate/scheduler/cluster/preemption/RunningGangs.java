@@ -5,6 +5,7 @@ import io.surestate.scheduler.cluster.memory.Dependency;
 import io.surestate.scheduler.cluster.memory.Key;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.job.limits.GraceLimits;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +29,7 @@ final class RunningGangs {
     private record Root(List<UsageTracker.Counted> allocations, List<GangParts> parts, Guarantees guarantees) {}
 
     /** @param held is what each of the parts holds */
-    private record Divided(JobEntry entry, GangParts parts, List<TenantUsage.Held> held) {}
+    private record Divided(JobEntry entry, GangParts parts, List<TenantUsage.Held> held, long stopMillis) {}
 
     RunningGangs(UsageTracker tracker) {
         this.tracker = tracker;
@@ -52,7 +53,7 @@ final class RunningGangs {
             Root root = root(last.byRoot().get(name), allocations, own, divided);
             roots.put(name, root);
             own.forEach(gang -> gangs.add(new RunningGang(
-                    gang.entry().job(), tracker.rules(), gang.parts(), gang.held(), root.guarantees(), now)));
+                    gang.entry().job(), tracker.rules(), gang.parts(), gang.held(), root.guarantees(), gang.stopMillis(), now)));
         });
         tracker.memory().put(LAST_LIST, new Listed(roots, divided));
         gangs.sort(Comparator.comparing(gang -> gang.job.getUid(), Comparator.reverseOrder()));
@@ -113,6 +114,4 @@ final class RunningGangs {
                 parts,
                 parts.byImportance().stream()
                         .map(part -> tracker.held(part.allocations()))
-                        .toList());
-    }
-}
+                        .toList(), new GraceLimits(tracker.state(), entry.job()).longestStopMillis()); } }

@@ -101,7 +101,13 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
         return spec().getTimeLimitMillis() == 0 ? FOR_EVER : spec().getTimeLimitMillis();
     }
 
-    long restartMillis() {
+    /** The grace period is cut to the time limit, but not below 30 s. */
+ long stopMillis() {
+   long asked = spec().getStopGraceMillis() == 0 ? 5_000 : spec().getStopGraceMillis();
+   return Math.min(asked, Math.max(limit(), 30_000)) + job().getReplicaOf().getStopDelayMillis();
+ }
+
+ long restartMillis() {
         return spec().hasResizeTimeMillis()
                 ? spec().getResizeTimeMillis()
                 : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT;

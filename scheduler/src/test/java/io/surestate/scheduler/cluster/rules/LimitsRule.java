@@ -28,17 +28,17 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
         if (open != model.inService) {
             report(Check.TAKERS_KEEP_OFF_WINDOWS, (nodes() & ~open) == 0, () -> "may use " + Host.names(open));
         }
-        boolean guaranteed = step.placed().stream().anyMatch(held -> room.level(held.amounts()) > 0);
+        int level = step.placed().stream().mapToInt(held -> room.level(held.amounts())).max().orElse(0);
         model.reservations.stream()
                 .filter(one -> before.stream()
                         .anyMatch(old -> old.job().getUid().equals(one.job().getUid())
                                 && old.reserved().equals(one.reserved())
                                 && old.start().equals(one.start())))
-                .forEach(one -> checkReservation(one, guaranteed));
-        if (taker.grows() && !guaranteed) {
+                .forEach(one -> checkReservation(one, level));
+        if (taker.grows() && level == 0) {
             checkYielding();
         }
-        checkReservedQuota(taken);
+        checkReservedQuota(taken, level);
         checkDomainWait(open);
     }
 
@@ -46,10 +46,10 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
         return Held.nodes(step.placed());
     }
 
-    private void checkReservation(BackfillReservation reservation, boolean guaranteed) {
+    private void checkReservation(BackfillReservation reservation, int level) {
         Gang gang = taker.gang();
         Optional<Gang> holder = model.gang(reservation.job().getUid()).filter(one -> one.isWaiting(model.now));
-        if (holder.isEmpty() || (guaranteed && !holder.get().tenant().equals(gang.tenant()))) {
+        if (holder.isEmpty() || (level > 0 && !holder.get().tenant().equals(gang.tenant())) || new Waiter(model, holder.get()).borrowsAt(level)) {
             return;
         }
         int lead = model.policy.priority(holder.get()) - model.policy.priority(gang);
@@ -93,7 +93,7 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
     }
 
     /** Quota is kept for certain for the one job of the highest priority, once it has waited long for its tenant's maximum alone. */
-    private void checkReservedQuota(Amounts taken) {
+    private void checkReservedQuota(Amounts taken, int level) {
         for (Waiter waiter : Waiter.aheadOf(model, taker.gang())) {
             Gang first = waiter.gang();
             List<Policy.Limit> limits = model.policy.limits(first);
@@ -101,7 +101,7 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
                     && taker.kind() != Taker.Kind.MOVE
                     && step.victims().isEmpty()
                     && first.tenant().equals(taker.gang().tenant())
-                    && limits.size() == 1
+                    && !waiter.borrowsAt(level) && limits.size() == 1
                     && limits.get(0).name().startsWith("tenant")
                     && ResourceKinds.SERVICE.in(model.state).isEmpty()
                     && Waiter.aheadOf(model, first).isEmpty()

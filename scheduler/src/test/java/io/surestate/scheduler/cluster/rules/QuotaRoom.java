@@ -1,10 +1,12 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** What the maxima, class limits and guarantees leave to a taker once some allocations are gone. */
 final class QuotaRoom {
@@ -59,7 +61,12 @@ final class QuotaRoom {
         return exceeded(taken).isEmpty();
     }
 
-    /** Returns the depth of the deepest tenant within whose guarantee this stays, or 0. */
+    /** Returns whether a guarantee of at least this depth has room for so much. */
+ boolean hasRoomAt(int level, Amounts taken) {
+   return IntStream.range(level - 1, guarantees.size()).anyMatch(at -> !guarantees.get(at).equals(Bounds.of(Quota.getDefaultInstance())) && guarantees.get(at).allow(usedOfGuarantee.get(at), taken));
+ }
+
+ /** Returns the depth of the deepest tenant within whose guarantee this stays, or 0. */
     int level(Amounts taken) {
         int level = guarantees.size();
         while (level > 0

@@ -101,8 +101,8 @@ record Victim(Gang gang, Kind kind, List<Held> held) {
                 Math.max(status.getAllocatedMillis(), status.getCheckpoint().getCommittedMillis());
         long millis = switch (kind) {
             case SPARE -> 0;
-            case PART -> gang.restartMillis();
-            case WHOLE -> now - saved + gang.restartMillis();
+            case PART -> gang.stopMillis() + gang.restartMillis();
+            case WHOLE -> now - saved + gang.stopMillis() + gang.restartMillis();
         };
         return Held.sum(gang.tasks()).size() * millis;
     }

@@ -9,7 +9,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
-import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.state.ClusterState;
@@ -36,7 +36,7 @@ record JobWaits(Function<Job, Optional<WaitReason>> queued) {
         boolean array = job.getStatus().hasArray();
         return switch (job.getStatus().getPhase()) {
             case JOB_PHASE_PENDING -> pending(state, job);
-            case JOB_PHASE_NOMINATED -> code(RestartReason.code(job));
+            case JOB_PHASE_NOMINATED -> code(NominationReason.code(job));
             case JOB_PHASE_RUNNING -> array ? pending(state, job) : running(state, job);
             case JOB_PHASE_RESTARTING, JOB_PHASE_FAILING, JOB_PHASE_CANCELLING ->
                 code(WaitCode.WAIT_CODE_TASKS_STOPPING);

@@ -45,7 +45,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ResizeJob;
 import io.surestate.log.v1.UpdateJob;
 import io.surestate.scheduler.cluster.reason.GateReason;
-import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.scheduler.summary.JobPlacements;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
@@ -350,7 +350,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 boolean queued = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                         || (found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                                 && live.filter(JobEntry::wantsMore).isPresent());
-                RestartReason.of(found.job()).ifPresent(reply::setPendingReason);
+                if (found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) { reply.setPendingReason(NominationReason.of(view.state(), found.job())); }
                 Optional<String> gate = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                                 || (found.live() && found.job().getStatus().hasArray())
                         ? GateReason.of(view.state(), found.job())

@@ -13,9 +13,11 @@ import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.scheduler.estimate.ExpectedStarts;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.query.JobClassLookup;
 import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.state.value.JobTerm;
@@ -83,7 +85,19 @@ final class QueueListing {
                     .forEach(position -> response.addJobs(entry(position, ExpectedStarts.Start.UNKNOWN)));
         }
         RegionWaits.addTo(response, snapshot.state(), cached.regionJobs(), tenant, limit);
+        addNominated(response, tenant, limit);
         return response.build();
+    }
+
+    private void addNominated(GetQueueResponse.Builder response, String tenant, int limit) {
+        List<Job> jobs = present.nominatedJobs().stream()
+                .flatMap(uid -> present.job(uid).stream())
+                .map(JobEntry::job)
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED && (tenant.isEmpty() || job.getTenant().equals(tenant)))
+                .toList();
+        
+        response.setPendingNominatedJobs(jobs.size());
+        jobs.stream().limit(limit).forEach(job -> response.addNominatedJobs(RegionWaits.entry(job, WaitReasons.of(NominationReason.code(job)), NominationReason.of(present, job))));
     }
 
     /** Uids begin with the revision of the submission, so the newer jobs are at the end of the index. */

@@ -7,6 +7,7 @@ import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.cluster.reason.GateReason;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -38,18 +39,18 @@ final class RegionWaits {
                 .filter(job -> tenant.isEmpty() || job.getTenant().equals(tenant))
                 .toList();
         response.setPendingRegionJobs(jobs.size());
-        jobs.stream().limit(limit).forEach(job -> response.addRegionJobs(entry(state, job)));
+        jobs.stream().limit(limit).forEach(job -> response.addRegionJobs(entry(job, WaitReasons.ofGate(job).orElse(WaitReasons.NONE), GateReason.of(state, job).orElse(""))));
     }
 
-    private static QueueEntry entry(ClusterState state, Job job) {
-        String reason = GateReason.of(state, job).orElse("");
+    /** Returns the entry of a job that has no position in the queue. */
+ static QueueEntry entry(Job job, WaitReason code, String reason) {
         return QueueEntry.newBuilder()
                 .setName(job.getName())
                 .setTenant(job.getTenant())
                 .setUid(job.getUid())
                 .setPriority(job.getSpec().getPriority())
                 .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
-                .setWaitReason(WaitReasons.ofGate(job).orElse(WaitReasons.NONE))
+                .setWaitReason(code)
                 .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();
     }

@@ -20,7 +20,7 @@ import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.job.SetAsideJobs;
 import io.surestate.scheduler.cluster.reason.GateReason;
-import io.surestate.scheduler.cluster.reason.RestartReason;
+import io.surestate.scheduler.cluster.reason.NominationReason;
 import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
@@ -112,7 +112,7 @@ public final class SchedulingLoop implements Controller {
     /** Returns why a job is pending or does not grow, as of the last pass, or empty if it was not examined yet. Any thread may call this. */
     public Optional<String> reason(StateView view, Job job) {
         if (JobState.wasStoppedForRestartInPlace(job)) {
-            return RestartReason.of(job);
+            return NominationReason.ofRestart(job);
         }
         Optional<String> setAside = setAsideReason(job.getUid());
         if (setAside.isPresent()) {

@@ -1,8 +1,11 @@
 package io.surestate.statemachine.job.limits;
 
 import io.surestate.api.Ranges;
+import io.surestate.api.SlurmAnnotations;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
@@ -25,6 +28,22 @@ public final class GraceLimits {
                 ? Optional.empty()
                 : Optional.of("stopGrace: " + Ranges.describe(asked) + " (expected: at most " + Ranges.describe(most)
                         + ", the maxStopGrace of tenant " + job.getTenant() + ")");
+    }
+
+    /** Returns the time between SIGTERM and SIGKILL. An agent may grant more to a job that sets none. */
+    public long graceMillis() {
+        JobSpec spec = job.getSpec();
+        boolean ofSbatch = spec.getAnnotationsList().stream().anyMatch(one -> one.getKey().equals(SlurmAnnotations.JOB_NAME));
+        long byDefault = ofSbatch ? JobLimits.STOP_GRACE_MILLIS_SBATCH : JobLimits.STOP_GRACE_MILLIS;
+        return stopMillis(spec.getStopGraceMillis() == 0 ? byDefault : spec.getStopGraceMillis());
+    }
+
+    /** Returns how long a planned stop can take: the last checkpoint, the stop delay of a replica, and the grace period. */
+    public long longestStopMillis() {
+        CheckpointPolicy checkpoint = job.getSpec().getCheckpoint();
+        return (checkpoint.getSignalValue() == 0 ? 0 : checkpointMillis(checkpoint.getGraceMillis()))
+                + stopMillis(job.getReplicaOf().getStopDelayMillis())
+                + graceMillis();
     }
 
     /** Returns what the job gets of a time before SIGTERM, or between that and SIGKILL. */

@@ -227,7 +227,7 @@ final class DesiredTasks {
                 .setCheckpointFirst(job.getStatus().getPlannedStop() || (checkpointRequest != 0 && task.getLeaving()))
                 .setCheckpointRequest(checkpointRequest)
                 .setIgnoreCordons(job.getSpec().getIgnoreCordons())
-                .setGraceMillis(grace.stopMillis(graceMillis(job.getSpec())))
+                .setGraceMillis(grace.graceMillis())
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
         if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {
             desired.setPrincipal(job.getPrincipal()).setLogin(job.hasLogin());
@@ -279,12 +279,7 @@ final class DesiredTasks {
         slurmName(spec).ifPresent(desired::setDisplayName);
     }
 
-    private static long graceMillis(JobSpec spec) {
-        if (spec.getStopGraceMillis() != 0) {
-            return spec.getStopGraceMillis();
-        }
-        return slurmName(spec).isPresent() ? JobLimits.STOP_GRACE_MILLIS_SBATCH : JobLimits.STOP_GRACE_MILLIS;
-    }
+
 
     /** Every job of sbatch has one. */
     private static Optional<String> slurmName(JobSpec spec) {

@@ -6,13 +6,16 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RestartStatus;
 import io.surestate.api.v1.WaitCode;
+import io.surestate.scheduler.cluster.job.StoppingTask;
 import io.surestate.statemachine.job.InPlaceRestart;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.value.JobState;
+import java.util.List;
 import java.util.Optional;
 
-/** Says what a nominated gang that restarts in place waits for. Pure. */
-public final class RestartReason {
-    private RestartReason() {}
+/** Says what a nominated job waits for. Pure. */
+public final class NominationReason {
+    private NominationReason() {}
 
     /** Returns the wait code of any nominated job. */
     public static WaitCode code(Job job) {
@@ -23,8 +26,17 @@ public final class RestartReason {
         return InPlaceRestart.mayStart(job) ? WaitCode.WAIT_CODE_NOMINATED : WaitCode.WAIT_CODE_RETRY_BACKOFF;
     }
 
+    /** Names the task that is expected to stop last of those in its way. */
+    public static String of(ClusterState state, Job job) {
+        return ofRestart(job).orElseGet(() -> {
+            List<StoppingTask> awaited = StoppingTask.awaitedBy(state, job.getUid());
+            if (awaited.isEmpty()) { return "its resources are nominated for it and still being released"; }
+ return awaited.get(0).describe(state, job) + (awaited.size() > 1 ? ", and of " + Words.counted(awaited.size() - 1L, "further task") : "") + "; the resources are nominated for it";
+        });
+    }
+
     /** Returns the reason, or empty if the job waits for neither replacements nor its backoff. */
-    public static Optional<String> of(Job job) {
+    public static Optional<String> ofRestart(Job job) {
         if (JobState.of(job) != JobState.NOMINATED_IN_PLACE || InPlaceRestart.mayStart(job)) {
             return Optional.empty();
         }
