@@ -11,7 +11,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.wait.WaitExplainer;
+import io.surestate.scheduler.tenant.TenantUsage;
 
 @AnalyzeClasses(packages = "io.surestate.scheduler", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -31,6 +34,22 @@ class ArchitectureTest {
             .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("reason"))
                     .and(JavaAccess.Predicates.targetOwner(
                             JavaClass.Predicates.belongToAnyOf(DefaultScheduler.class, WaitExplainer.class))));
+
+    @ArchTest
+    static final ArchRule ONLY_CLUSTER_TIME_CONVERTS_BETWEEN_THE_CLOCKS = noClasses()
+            .that()
+            .doNotBelongToAnyOf(ClusterTime.class)
+            .should()
+            .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("getWallOffsetMillis")));
+
+    @ArchTest
+    static final ArchRule ONLY_GUARANTEED_QUOTA_ASKS_FOR_ROOM_IN_A_GUARANTEE = noClasses()
+            .that()
+            .doNotBelongToAnyOf(GuaranteedQuota.class)
+            .should()
+            .callMethodWhere(JavaCall.Predicates.target(
+                            HasName.Predicates.nameMatching("levelsWithRoom|guaranteeLevel"))
+                    .and(JavaAccess.Predicates.targetOwner(JavaClass.Predicates.belongToAnyOf(TenantUsage.class))));
 
     /** The state machine is an optional dependency. */
     @ArchTest

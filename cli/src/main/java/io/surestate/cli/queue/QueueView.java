@@ -38,8 +38,13 @@ final class QueueView {
         } else if (queue.getPendingRegionJobs() + queue.getPendingNominatedJobs() == 0) {
             parts.add("No job is queued.\n");
         }
-        if (queue.getPendingNominatedJobs() > 0) { parts.add(unqueued("Nominated", queue.getPendingNominatedJobs(), queue.getNominatedJobsList())); }
- if (queue.getPendingRegionJobs() > 0) { parts.add(unqueued("Waiting for or in other regions", queue.getPendingRegionJobs(), queue.getRegionJobsList())); }
+        if (queue.getPendingNominatedJobs() > 0) {
+            parts.add(unqueued("Nominated", queue.getPendingNominatedJobs(), queue.getNominatedJobsList()));
+        }
+        if (queue.getPendingRegionJobs() > 0) {
+            parts.add(unqueued(
+                    "Waiting for or in other regions", queue.getPendingRegionJobs(), queue.getRegionJobsList()));
+        }
         if (queue.getForecastAgeMillis() > 0) {
             parts.add("As of " + ExplanationView.ago(queue.getForecastAgeMillis())
                     + "; newer jobs come last. Use --complete for the present order.\n");
@@ -51,7 +56,8 @@ final class QueueView {
         return more == 0 ? "" : "and " + more + " more\n";
     }
 
-    private static String unqueued(String kind, int count, List<QueueEntry> jobs) { String heading = kind + ": " + Words.counted(count, "job") + "\n";
+    private static String unqueued(String kind, int count, List<QueueEntry> jobs) {
+        String heading = kind + ": " + Words.counted(count, "job") + "\n";
         Table table = new Table("JOB", "TENANT", "PRIORITY", "LIMIT", "WAITS FOR");
         for (QueueEntry job : jobs) {
             table.row(
@@ -61,9 +67,7 @@ final class QueueView {
                     job.getTimeLimitMillis() == 0 ? "" : Ages.length(job.getTimeLimitMillis()),
                     job.getReason());
         }
-        return jobs.isEmpty()
-                ? heading
-                : heading + table + andMore(count - jobs.size());
+        return jobs.isEmpty() ? heading : heading + table + andMore(count - jobs.size());
     }
 
     private static String shares(List<TenantStatus> tenants) {

@@ -238,7 +238,7 @@ final class PassSearch {
         RequestClass requests = entry.requests();
         boolean feasible = parts.feasibility().isFeasible(entry);
         SearchFailure.Limits limits = new SearchFailure.Limits(
-                open.binding(job).uids(),
+                feasible ? open.binding(job).uids() : List.of(),
                 violation.isPresent() ? 0 : entry.gang(tracker).domainsMax(),
                 open.closedTo(requests, job.requested()),
                 open.closedTo(requests, JobFacts.limit(entry.job())),

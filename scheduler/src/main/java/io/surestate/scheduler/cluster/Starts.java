@@ -78,7 +78,7 @@ final class Starts {
         searches = Optional.empty();
         record(pass.reservations(), pass.endedEarly());
         if (!openNodes(now).kept().equals(before)) {
-            tracker.memory().changed(Change.RESERVATION);
+            tracker.memory().changed(Change.RESERVED);
         }
         if (!uncommitted.isEmpty()) {
             parts.heads().adopt(reservations);

@@ -128,9 +128,7 @@ public final class Explainer {
         JobPhase phase = job.getStatus().getPhase();
         snapshot.predict(job).ifPresent(explanation::setPredictedRunMillis);
         if (phase == JobPhase.JOB_PHASE_NOMINATED) {
-            return explanation
-                    .setReason(
-                            NominationReason.of(present, job)).build();
+            return explanation.setReason(NominationReason.of(present, job)).build();
         }
         Optional<String> gate = GateReason.of(present, job);
         boolean awaitsTurn = JobFacts.isQueued(job)

@@ -22,7 +22,7 @@ public final class VirtualScheduler {
     private final ClusterQueue queue;
     private final Map<String, Job> changed = new TreeMap<>();
     private final Set<String> slow = new TreeSet<>();
- private NodeSignals signals = NodeSignals.NONE;
+    private NodeSignals signals = NodeSignals.NONE;
 
     /** Connects the queue to the cluster, so that it gets every job that changes from now on. */
     public VirtualScheduler(VirtualCluster cluster, ClusterQueue queue) {
@@ -38,7 +38,9 @@ public final class VirtualScheduler {
     }
 
     /** Leaves it to the caller to stop the tasks of this job when it is preempted. */
-    public void leaveStopping(String uid) { slow.add(uid); }
+    public void leaveStopping(String uid) {
+        slow.add(uid);
+    }
 
     /** Shows the queue the present state and time. */
     public void sync() {
@@ -64,7 +66,10 @@ public final class VirtualScheduler {
                 committing.accept(plan);
                 Collection<Job> victims = victims(plan);
                 cluster.commit(plan);
-                victims.stream().map(Job::getUid).filter(uid -> !slow.contains(uid)).forEach(cluster::stop);
+                victims.stream()
+                        .map(Job::getUid)
+                        .filter(uid -> !slow.contains(uid))
+                        .forEach(cluster::stop);
                 plan.getGangsList().forEach(gang -> cluster.takeTurn(gang.getJobUid()));
                 sync();
                 queue.planned(plan, Collections.emptyMap());

@@ -34,7 +34,10 @@ class SlowVictimsTest {
     }
 
     private List<String> victims() {
-        return cluster.preemptions.stream().filter(pair -> !pair.get(0).equals(pair.get(1))).map(pair -> pair.get(1)).toList();
+        return cluster.preemptions.stream()
+                .filter(pair -> !pair.get(0).equals(pair.get(1)))
+                .map(pair -> pair.get(1))
+                .toList();
     }
 
     @Test
@@ -47,9 +50,9 @@ class SlowVictimsTest {
         cluster.run(slow);
 
         cluster.run(job("owner", "claimant", 1, 4, 0));
- cluster.pass(SECOND);
+        cluster.pass(SECOND);
 
- assertThat(victims()).containsExactly("quick");
+        assertThat(victims()).containsExactly("quick");
     }
 
     @Test
@@ -85,7 +88,12 @@ class SlowVictimsTest {
         elastic.getSpecBuilder().getGroupsBuilder(0).setMinCount(1).setTargetCount(1);
         cluster.run(elastic);
         cluster.hang("b1");
-        cluster.cluster.apply(Envelope.newBuilder().setResizeJob(ResizeJob.newBuilder().setTenant("owner").setJob("claimant").setGroup("g").setCount(2)));
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setResizeJob(ResizeJob.newBuilder()
+                        .setTenant("owner")
+                        .setJob("claimant")
+                        .setGroup("g")
+                        .setCount(2)));
         cluster.pass(2 * MINUTE);
 
         assertThat(victims()).containsExactly("b2", "b1", "b0");
@@ -121,7 +129,8 @@ class SlowVictimsTest {
     void aNewClaimantDoesNotWaitForATaskThatIsOverdue() {
         borrowers(2);
         cluster.hang("b0");
-        cluster.cluster.apply(Envelope.newBuilder().setCancelJob(CancelJob.newBuilder().setTenant("guest").setJob("b0")));
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder().setTenant("guest").setJob("b0")));
         cluster.pass(2 * MINUTE);
 
         cluster.run(job("owner", "claimant", 1, 4, 0));
@@ -136,10 +145,8 @@ class SlowVictimsTest {
         cluster.run(job("owner", "claimant", 1, 4, 0));
 
         JobExplanation explanation = Explainer.explain(cluster.snapshot("claimant"), cluster.live("claimant"));
-        
 
         assertThat(explanation.getReason()).startsWith("the stop of job b0 on node h-0, due by 2027-01-15T08:00:06Z");
-        
     }
 
     @ParameterizedTest
@@ -151,7 +158,8 @@ class SlowVictimsTest {
         large.getSpecBuilder().setPriority(priorityOfTheLargeJob);
         cluster.run(large);
         cluster.pass(MINUTE);
-        assertThat(cluster.queue.reservations().uids()).containsExactly(cluster.live("large").getUid());
+        assertThat(cluster.queue.reservations().uids())
+                .containsExactly(cluster.live("large").getUid());
 
         cluster.run(job("owner", "guaranteed", 2, 4, 20 * HOUR));
         cluster.pass(SECOND);

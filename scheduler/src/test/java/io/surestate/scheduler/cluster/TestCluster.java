@@ -175,9 +175,11 @@ public final class TestCluster {
     }
 
     /** Keeps the tasks of a job from stopping when it is preempted, as an epilog that hangs does. */
- public void hang(String name) { scheduler.leaveStopping(live(name).getUid()); }
+    public void hang(String name) {
+        scheduler.leaveStopping(live(name).getUid());
+    }
 
- /** Lets the queue see what nodes report. */
+    /** Lets the queue see what nodes report. */
     public void observe(NodeSignals signals) {
         scheduler.observe(signals);
     }

@@ -23,6 +23,20 @@ public record GuaranteedQuota(UsageTracker tracker, TenantUsage usage) {
         return tracker.rules().isPreemptible(job) ? 0 : usage.guaranteeLevel(job.getTenant(), amounts);
     }
 
+    /**
+     * Returns the level of a further task. One that reserves nothing does not lower the level of its gang.
+     *
+     * @param besideDevices whether it belongs to the minimum size of a gang with devices. The guarantee then need not name its cores
+     */
+    public static int levelOfTask(TenantUsage others, String tenant, Quantities task, boolean besideDevices) {
+        if (task.isZero()) {
+            return others.tree().ancestry(tenant).size();
+        }
+        return besideDevices && task.devices().signum() == 0
+                ? others.levelsWithRoom(tenant, task).stream().findFirst().orElse(0)
+                : others.guaranteeLevel(tenant, task);
+    }
+
     /** Returns the levels that have room for what a job takes at least, the deepest first. */
     public List<Integer> levelsWithRoom(Job job, Quantities least) {
         return tracker.rules().isPreemptible(job) ? List.of() : usage.levelsWithRoom(job.getTenant(), least);

@@ -88,16 +88,20 @@ public record OpenNodes(
      * Returns what is open to a job that preempts, which passes the queued jobs of a lower priority.
      *
      * @param level the depth of the tenant whose guarantee covers the job, or 0. It overrides what is kept for the jobs that this guarantee
- * does not cover, because they are outside that tenant or would borrow
+     * does not cover, because they are outside that tenant or would borrow
      */
     public OpenNodes forPreemptionBy(Job job, int level) {
         ClassRules rules = tracker.rules();
         return keptFor(holder -> rules.priority(holder) >= rules.priority(job)
-                && (level == 0 || (level <= tracker.tree().commonDepth(job.getTenant(), holder.getTenant()) && hasRoomAt(level, holder)))); }
+                && (level == 0
+                        || (level <= tracker.tree().commonDepth(job.getTenant(), holder.getTenant())
+                                && hasRoomAt(level, holder))));
+    }
 
     private boolean hasRoomAt(int level, Job holder) {
         Quantities request = JobFacts.request(tracker.state(), tracker.meter(), holder.getSpec());
-        return new GuaranteedQuota(tracker).levelsWithRoom(holder, request).stream().anyMatch(own -> own >= level);
+        return new GuaranteedQuota(tracker)
+                .levelsWithRoom(holder, request).stream().anyMatch(own -> own >= level);
     }
 
     /** Returns what is equal as long as the same things are kept for the same queued jobs. */

@@ -36,8 +36,14 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
                 .filter(one -> one.hasTask() && one.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
                 .map(one -> {
                     Optional<Job> job = state.job(one.getTask().getJobUid()).map(JobEntry::job);
-                    ClusterTime since = one.getChangedClusterMillis() == 0 ? ClusterTime.at(one.getChangedMillis(), state) : new ClusterTime(one.getChangedClusterMillis());
-                    return new StoppingTask(one, job, since.plus(job.map(own -> new GraceLimits(state, own).longestStopMillis()).orElse(JobLimits.STOP_GRACE_MILLIS)));
+                    ClusterTime since = one.getChangedClusterMillis() == 0
+                            ? ClusterTime.at(one.getChangedMillis(), state)
+                            : new ClusterTime(one.getChangedClusterMillis());
+                    return new StoppingTask(
+                            one,
+                            job,
+                            since.plus(job.map(own -> new GraceLimits(state, own).longestStopMillis())
+                                    .orElse(JobLimits.STOP_GRACE_MILLIS)));
                 })
                 .toList();
     }
@@ -46,9 +52,11 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
     public static List<StoppingTask> awaitedBy(ClusterState state, String uid) {
         List<Allocation> nominations = state.nominatedFor(uid);
         Map<String, List<Allocation>> byNode = new TreeMap<>();
-        nominations.forEach(one -> byNode.computeIfAbsent(one.getNode(), first -> new ArrayList<>()).add(one));
+        nominations.forEach(one -> byNode.computeIfAbsent(one.getNode(), first -> new ArrayList<>())
+                .add(one));
         List<StoppingTask> awaited = new ArrayList<>();
-        byNode.forEach((node, own) -> awaited.addAll(awaitedOn(state, state.node(node).orElseThrow(), own)));
+        byNode.forEach(
+                (node, own) -> awaited.addAll(awaitedOn(state, state.node(node).orElseThrow(), own)));
         if (awaited.isEmpty() && nominations.stream().anyMatch(ConsumableTable::in)) {
             awaited.addAll(among(state, state.takersOfCluster().stream()));
         }
@@ -58,12 +66,18 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
 
     /** If devices are missing, it waits for those who have them. Any task may have the cores or the memory. */
     private static List<StoppingTask> awaitedOn(ClusterState state, NodeEntry node, List<Allocation> nominations) {
-        if (node.unoccupied().covers(nominations.stream().map(one -> Amounts.of(one.getClaim())).reduce(Amounts.NOTHING, Amounts::plus))) {
+        if (node.unoccupied()
+                .covers(nominations.stream()
+                        .map(one -> Amounts.of(one.getClaim()))
+                        .reduce(Amounts.NOTHING, Amounts::plus))) {
             return List.of();
         }
-        List<Integer> wanted = nominations.stream().flatMap(StoppingTask::devices).toList();
+        List<Integer> wanted =
+                nominations.stream().flatMap(StoppingTask::devices).toList();
         List<StoppingTask> stopping = among(state, node.allocations().stream());
-        List<StoppingTask> onDevices = stopping.stream().filter(task -> devices(task.allocation()).anyMatch(wanted::contains)).toList();
+        List<StoppingTask> onDevices = stopping.stream()
+                .filter(task -> devices(task.allocation()).anyMatch(wanted::contains))
+                .toList();
         return onDevices.isEmpty() ? stopping : onDevices;
     }
 
@@ -78,7 +92,7 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
 
     /** Describes it to the owner of a job that waits for it. */
     public String describe(ClusterState state, Job reader) {
-        return "the stop of " + job.map(own -> JobFacts.nameFor(reader, own)).orElse("a cancelled job") + " on node " + allocation.getNode()
-                + ", due by " + Instant.ofEpochSecond(due.timestamp(state) / 1_000);
+        return "the stop of " + job.map(own -> JobFacts.nameFor(reader, own)).orElse("a cancelled job") + " on node "
+                + allocation.getNode() + ", due by " + Instant.ofEpochSecond(due.timestamp(state) / 1_000);
     }
 }

@@ -49,7 +49,7 @@ public enum Change {
     DEFERRED_RECLAIM(Dependency.STARTS),
 
     /** A pass has reserved other nodes or quota than the one before. */
-    RESERVATION(Dependency.RESERVATIONS),
+    RESERVED(Dependency.RESERVATIONS),
     /** A running job has another priority, and so may have become a victim. */
     PRIORITY(Dependency.RESERVATIONS),
     /** A replica that has become ready may let another be preempted. */

@@ -30,7 +30,7 @@ final class FailedClaims {
     record Queued(LimitedRequest jobs, Optional<String> holder) implements Claimants {}
 
     /** This is a gang that restarts in place, or one whose victims do not stop. */
- record Nominated(String uid) implements Claimants {}
+    record Nominated(String uid) implements Claimants {}
 
     record Growing(String uid, long generation, boolean waitsForDomain, List<OpenNodes.Kept> kept)
             implements Claimants {}

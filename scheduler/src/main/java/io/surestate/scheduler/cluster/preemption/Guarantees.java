@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster.preemption;
 
-import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -46,7 +46,8 @@ final class Guarantees {
             Allocation allocation = place.held().allocation();
             levels.put(
                     allocation.getId(),
-                    level(older, allocation.getTenant(), place.held().amounts(), place.besideDevices()));
+                    GuaranteedQuota.levelOfTask(
+                            older, allocation.getTenant(), place.held().amounts(), place.besideDevices()));
             for (TenantTree.Member member : tree.ancestry(allocation.getTenant())) {
                 member.guaranteed().forEach((resource, amount) -> {
                     if (older.total(member.name()).clamped(resource) < amount
@@ -100,20 +101,6 @@ final class Guarantees {
                 .forEach(held ->
                         places.add(new Place(seniority.apply(places.size()), held, hasDevices && parts.isEmpty())));
         return places;
-    }
-
-    /**
-     * Returns the level of a further task. One that reserves nothing does not lower the level of its gang.
-     *
-     * @param besideDevices whether it belongs to the minimum size of a gang with devices. The guarantee then need not name its cores
-     */
-    static int level(TenantUsage others, String tenant, Quantities task, boolean besideDevices) {
-        if (task.isZero()) {
-            return others.tree().ancestry(tenant).size();
-        }
-        return besideDevices && task.devices().signum() == 0
-                ? others.levelsWithRoom(tenant, task).stream().findFirst().orElse(0)
-                : others.guaranteeLevel(tenant, task);
     }
 
     /** Returns the depth of the deepest tenant whose guarantee covers all of these allocations, or 0. */

@@ -50,7 +50,7 @@ final class PreemptionPlan {
     private final Set<Victim.Kind> kinds = EnumSet.noneOf(Victim.Kind.class);
     private final Map<String, Integer> lowestPriorities = new TreeMap<>();
     private List<Eviction> withdrawal = List.of();
- private long lastProtection;
+    private long lastProtection;
     private int placements;
     private int evictions;
 
@@ -170,8 +170,11 @@ final class PreemptionPlan {
     boolean add(Claimant claimant, Preemption preemption) {
         VictimSet victims = preemption.victims();
         GangPlacement.Builder gang = preemption.placement().toBuilder()
-                .addAllEvictions(withdrawal).setNominate(true)
-                .setPredictedRunMillis(withdrawal.isEmpty() ? 0 : claimant.job().getStatus().getPredictedRunMillis()).setNominateGrowth(claimant.kind() == Claimant.Kind.GROWTH);
+                .addAllEvictions(withdrawal)
+                .setNominate(true)
+                .setPredictedRunMillis(
+                        withdrawal.isEmpty() ? 0 : claimant.job().getStatus().getPredictedRunMillis())
+                .setNominateGrowth(claimant.kind() == Claimant.Kind.GROWTH);
         List<Allocation> ended = new ArrayList<>();
         for (RunningGang victim : victims.gangs()) {
             boolean byPriority = victim.job.getTenant().equals(claimant.job().getTenant())

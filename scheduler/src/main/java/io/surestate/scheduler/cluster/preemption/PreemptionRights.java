@@ -8,6 +8,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
 import io.surestate.scheduler.tenant.TenantTree;
@@ -170,7 +171,7 @@ record PreemptionRights(UsageTracker tracker, Job job, int level, Extent extent,
                     .of(
                             tasks.get(count).getClaim(),
                             tracker.spec(tasks.get(count).getNode()));
-            if (Guarantees.level(usage, job.getTenant(), task, isBesideDevices(tasks.get(count))) < level) {
+            if (GuaranteedQuota.levelOfTask(usage, job.getTenant(), task, isBesideDevices(tasks.get(count))) < level) {
                 return count;
             }
             usage.add(job.getTenant(), task);

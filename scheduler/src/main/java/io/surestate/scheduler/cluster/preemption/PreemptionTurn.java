@@ -78,20 +78,32 @@ final class PreemptionTurn implements QueueVisitor {
     }
 
     /** Looks for other victims for a job whose own do not stop. Call it before all other offers. */
- void offerAgain(JobEntry entry) {
+    void offerAgain(JobEntry entry) {
         Job job = entry.job();
         Claimants key = new FailedClaims.Nominated(job.getUid());
-        if (!acceptsMore() || failed.skippedFromMillis(key, tracker.rules().priority(job)) != Long.MAX_VALUE) { return; }
+        if (!acceptsMore() || failed.skippedFromMillis(key, tracker.rules().priority(job)) != Long.MAX_VALUE) {
+            return;
+        }
         long now = open.calendar().now();
         plan = Optional.of(preemptor.beginPlan(now));
         plan.get().withdraw(job);
         Optional<GangPlacement> gang = entry.awaitsGrowth()
-                ? offer(key, job, () -> Claimant.growing(tracker, entry, now), Claimant.leastTask(tracker, job), any -> true)
-                : offer(key, job, () -> Claimant.starting(tracker, job), JobFacts.request(tracker.state(), tracker.meter(), job.getSpec()), any -> true);
+                ? offer(
+                        key,
+                        job,
+                        () -> Claimant.growing(tracker, entry, now),
+                        Claimant.leastTask(tracker, job),
+                        any -> true)
+                : offer(
+                        key,
+                        job,
+                        () -> Claimant.starting(tracker, job),
+                        JobFacts.request(tracker.state(), tracker.meter(), job.getSpec()),
+                        any -> true);
         plan = plan.filter(any -> gang.isPresent());
-        }
+    }
 
- /** A gang starts on its suspect nodes again within seconds unless others are free, so it stops no job to avoid them. */
+    /** A gang starts on its suspect nodes again within seconds unless others are free, so it stops no job to avoid them. */
     void offerRestart(JobEntry entry) {
         Job job = entry.job();
         if (job.getStatus().getRestart().getSuspectNodesCount() == 0 && acceptsMore() && mayPreempt(job.getTenant())) {
@@ -185,7 +197,10 @@ final class PreemptionTurn implements QueueVisitor {
     @Override
     public boolean take(QueuedJob job) {
         PendingJobs.Entry entry = pending.of(job);
-        if (!JobFacts.isOwn(entry.job()) || uids.contains(entry.job().getUid()) || !offered.test(entry.limited()) || gainsGuarantee(entry.job(), entry.requests().request(tracker))) {
+        if (!JobFacts.isOwn(entry.job())
+                || uids.contains(entry.job().getUid())
+                || !offered.test(entry.limited())
+                || gainsGuarantee(entry.job(), entry.requests().request(tracker))) {
             return false;
         }
         Optional<GangPlacement> gang = offer(
@@ -221,7 +236,7 @@ final class PreemptionTurn implements QueueVisitor {
             Claimants key, Claimant claimant, Quantities least, Predicate<Preemption> wanted) {
         Job job = claimant.job();
         int priority = tracker.rules().priority(job);
-        if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis()) ) {
+        if (failed.skippedFromMillis(key, priority) <= Math.max(0, claimant.millis())) {
             return Optional.empty();
         }
         ClaimSearch search = new ClaimSearch(open, claimant, least, usage());
@@ -252,7 +267,8 @@ final class PreemptionTurn implements QueueVisitor {
             failed.failed(
                     key,
                     priority,
-                    key instanceof FailedClaims.Queued ? open.forPreemptionBy(job, 0).sameFromMillis(claimant)
+                    key instanceof FailedClaims.Queued
+                            ? open.forPreemptionBy(job, 0).sameFromMillis(claimant)
                             : 0);
         }
         return Optional.empty();

@@ -35,7 +35,7 @@ public final class Preemptor {
     private final PendingJobs pending;
     private final RunningGangs running;
     private final DeferredReclaims deferred;
- private final SlowVictims slow;
+    private final SlowVictims slow;
     private final FailedClaims failedStarts;
     private final FailedClaims failedGrowth;
     private final DefaultScheduler withAll;
@@ -52,7 +52,7 @@ public final class Preemptor {
         this.pending = pending;
         this.running = new RunningGangs(tracker);
         this.slow = new SlowVictims(tracker, this::reconsiderAt);
- this.failedStarts = new FailedClaims(tracker);
+        this.failedStarts = new FailedClaims(tracker);
         this.failedGrowth = new FailedClaims(tracker);
         this.withAll = tracker.probing();
         this.withSome = tracker.probing();
@@ -98,12 +98,16 @@ public final class Preemptor {
             schedule(open.now(), true);
             return evictions;
         }
-        List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> { slow.claimants(open.calendar().now()).forEach(turn::offerAgain);
- restarting.forEach(turn::offerRestart);
+        List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> {
+            slow.claimants(open.calendar().now()).forEach(turn::offerAgain);
+            restarting.forEach(turn::offerRestart);
             turn.offerBlockedJobs();
         });
-        gangs.stream().map(GangPlacement::getJobUid).filter(uid -> !tracker.state().nominatedFor(uid).isEmpty()).forEach(slow::turned);
- schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
+        gangs.stream()
+                .map(GangPlacement::getJobUid)
+                .filter(uid -> !tracker.state().nominatedFor(uid).isEmpty())
+                .forEach(slow::turned);
+        schedule(gangs.isEmpty() ? open.now().plus(INTERVAL_MILLIS) : open.now(), false);
         return gangs;
     }
 
@@ -132,7 +136,7 @@ public final class Preemptor {
         PreemptionTurn turn = new PreemptionTurn(this, open, signals, failed);
         offers.accept(turn);
         if (turn.mustBeRepeated()) {
-            tracker.memory().changed(Change.RESERVATION);
+            tracker.memory().changed(Change.RESERVED);
             failed.continueRound();
             turn = new PreemptionTurn(this, open, signals, failed);
             offers.accept(turn);
@@ -165,7 +169,8 @@ public final class Preemptor {
     PreemptionPlan beginPlan(long now) {
         List<RunningGang> gangs = running.list(now);
         gangs.forEach(gang -> protectionEnds(gang.protectedUntil, now));
-        views = Optional.of(new FutureViews(tracker.state(), tracker.nodes(), slow.overdue(now), true, Set.of(), views));
+        views = Optional.of(
+                new FutureViews(tracker.state(), tracker.nodes(), slow.overdue(now), true, Set.of(), views));
         return new PreemptionPlan(tracker, gangs, views.get(), withAll, withSome);
     }
 
@@ -183,9 +188,15 @@ public final class Preemptor {
     }
 
     private void protectionEnds(long end, long now) {
-        if (end > now) { reconsiderAt(end); } }
+        if (end > now) {
+            reconsiderAt(end);
+        }
+    }
 
- private void reconsiderAt(long timestamp) { tracker.memory().expect(Change.PROTECTION, Math.min(timestamp, tracker.memory().expectedAt(Change.PROTECTION))); }
+    private void reconsiderAt(long timestamp) {
+        tracker.memory()
+                .expect(Change.PROTECTION, Math.min(timestamp, tracker.memory().expectedAt(Change.PROTECTION)));
+    }
 
     public BlockedPreemptions blocked() {
         return blocked;

@@ -39,11 +39,17 @@ final class RunningGang {
     private double size;
 
     /**
- * @param held is what each of the parts holds, by their importance
- * @param stopMillis is how long its tasks may take to stop
- */
+     * @param held is what each of the parts holds, by their importance
+     * @param stopMillis is how long its tasks may take to stop
+     */
     RunningGang(
-            Job job, ClassRules rules, GangParts parts, List<TenantUsage.Held> held, Guarantees guarantees, long stopMillis, long now) {
+            Job job,
+            ClassRules rules,
+            GangParts parts,
+            List<TenantUsage.Held> held,
+            Guarantees guarantees,
+            long stopMillis,
+            long now) {
         this.job = job;
         this.priority = rules.priority(job);
         this.parts = parts;
@@ -93,7 +99,7 @@ final class RunningGang {
     }
 
     /** Returns the gang's size times the time that it loses. Its tasks stop and restart when it shrinks, and a stop of the whole also costs the
- * work that is not saved. */
+     * work that is not saved. */
     double harm(Victim.Kind kind) {
         return switch (kind) {
             case SPARE -> 0;

@@ -53,7 +53,13 @@ final class RunningGangs {
             Root root = root(last.byRoot().get(name), allocations, own, divided);
             roots.put(name, root);
             own.forEach(gang -> gangs.add(new RunningGang(
-                    gang.entry().job(), tracker.rules(), gang.parts(), gang.held(), root.guarantees(), gang.stopMillis(), now)));
+                    gang.entry().job(),
+                    tracker.rules(),
+                    gang.parts(),
+                    gang.held(),
+                    root.guarantees(),
+                    gang.stopMillis(),
+                    now)));
         });
         tracker.memory().put(LAST_LIST, new Listed(roots, divided));
         gangs.sort(Comparator.comparing(gang -> gang.job.getUid(), Comparator.reverseOrder()));
@@ -114,4 +120,7 @@ final class RunningGangs {
                 parts,
                 parts.byImportance().stream()
                         .map(part -> tracker.held(part.allocations()))
-                        .toList(), new GraceLimits(tracker.state(), entry.job()).longestStopMillis()); } }
+                        .toList(),
+                new GraceLimits(tracker.state(), entry.job()).longestStopMillis());
+    }
+}

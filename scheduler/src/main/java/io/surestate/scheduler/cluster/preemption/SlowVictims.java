@@ -37,7 +37,9 @@ final class SlowVictims {
         }
         return StoppingTask.among(state, tracker.nodes().stream().flatMap(node -> node.allocations().stream())).stream()
                 .filter(task -> hasCome(task.overdueAt().timestamp(state), now))
-                .map(task -> task.allocation().toBuilder().setState(AllocationState.ALLOCATION_STATE_BOUND).build())
+                .map(task -> task.allocation().toBuilder()
+                        .setState(AllocationState.ALLOCATION_STATE_BOUND)
+                        .build())
                 .toList();
     }
 
@@ -47,7 +49,8 @@ final class SlowVictims {
         turns.keySet().removeIf(uid -> state.nominatedFor(uid).isEmpty());
         return state.nominatedJobs().stream()
                 .flatMap(uid -> state.job(uid).stream())
-                .filter(entry -> JobFacts.isOwn(entry.job()) && (entry.state() == JobState.NOMINATED || entry.awaitsGrowth()))
+                .filter(entry ->
+                        JobFacts.isOwn(entry.job()) && (entry.state() == JobState.NOMINATED || entry.awaitsGrowth()))
                 .filter(entry -> hasWaited(entry.job().getUid(), now))
                 .toList();
     }
@@ -56,7 +59,8 @@ final class SlowVictims {
         ClusterState state = tracker.state();
         long patience = StoppingTask.OVERDUE_MILLIS << Math.min(DOUBLINGS_MAX, turns.getOrDefault(uid, 0));
         return hasCome(state.nominatedFor(uid).get(0).getCreatedMillis() + patience, now)
-                && StoppingTask.awaitedBy(state, uid).stream().anyMatch(task -> hasCome(task.overdueAt().timestamp(state), now));
+                && StoppingTask.awaitedBy(state, uid).stream()
+                        .anyMatch(task -> hasCome(task.overdueAt().timestamp(state), now));
     }
 
     private boolean hasCome(long timestamp, long now) {

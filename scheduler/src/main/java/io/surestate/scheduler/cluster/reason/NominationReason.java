@@ -30,8 +30,12 @@ public final class NominationReason {
     public static String of(ClusterState state, Job job) {
         return ofRestart(job).orElseGet(() -> {
             List<StoppingTask> awaited = StoppingTask.awaitedBy(state, job.getUid());
-            if (awaited.isEmpty()) { return "its resources are nominated for it and still being released"; }
- return awaited.get(0).describe(state, job) + (awaited.size() > 1 ? ", and of " + Words.counted(awaited.size() - 1L, "further task") : "") + "; the resources are nominated for it";
+            if (awaited.isEmpty()) {
+                return "its resources are nominated for it and still being released";
+            }
+            return awaited.get(0).describe(state, job)
+                    + (awaited.size() > 1 ? ", and of " + Words.counted(awaited.size() - 1L, "further task") : "")
+                    + "; the resources are nominated for it";
         });
     }
 

@@ -87,7 +87,8 @@ final class Entitlement {
     private boolean binds(Gang holder, int level) {
         Gang gang = taker.gang();
         int lead = model.policy.priority(holder) - model.policy.priority(gang);
-        boolean overridden = (!holder.tenant().equals(gang.tenant()) && level > model.policy.commonDepth(gang, holder)) || new Waiter(model, holder).borrowsAt(level);
+        boolean overridden = (!holder.tenant().equals(gang.tenant()) && level > model.policy.commonDepth(gang, holder))
+                || new Waiter(model, holder).borrowsAt(level);
         return !holder.uid().equals(gang.uid())
                 && !overridden
                 && (taker.kind() == Taker.Kind.REPLACEMENT ? lead > 0 : lead >= 0);

@@ -16,16 +16,16 @@ final class ExtraGenerator {
     static final long FIRST_SEED = 1_000_000;
 
     private final Dice dice;
- private final boolean hasExtras;
+    private final boolean hasExtras;
     private final Set<Extra> present = EnumSet.noneOf(Extra.class);
     private final int channels;
- private final Dice gracePeriods;
+    private final Dice gracePeriods;
 
     ExtraGenerator(long seed) {
         dice = new Dice(~seed);
- gracePeriods = new Dice(seed ^ FIRST_SEED);
+        gracePeriods = new Dice(seed ^ FIRST_SEED);
         hasExtras = seed >= FIRST_SEED;
- for (Extra extra : Extra.values()) {
+        for (Extra extra : Extra.values()) {
             if (dice.percent(extra == Extra.SERVERS_PACKING ? 50 : 30) && hasExtras) {
                 present.add(extra);
             }
@@ -71,7 +71,9 @@ final class ExtraGenerator {
     /** Adds what a job can have and the template of a service cannot. */
     Job submitted(Job job) {
         Job.Builder submitted = job.toBuilder();
- if (hasExtras && gracePeriods.percent(20)) { submitted.getSpecBuilder().setStopGraceMillis(2 * TestCluster.MINUTE); }
+        if (hasExtras && gracePeriods.percent(20)) {
+            submitted.getSpecBuilder().setStopGraceMillis(2 * TestCluster.MINUTE);
+        }
         if (has(Extra.CLAIMED_TURNS) && dice.percent(35)) {
             submitted
                     .getSpecBuilder()

@@ -102,12 +102,12 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
     }
 
     /** The grace period is cut to the time limit, but not below 30 s. */
- long stopMillis() {
-   long asked = spec().getStopGraceMillis() == 0 ? 5_000 : spec().getStopGraceMillis();
-   return Math.min(asked, Math.max(limit(), 30_000)) + job().getReplicaOf().getStopDelayMillis();
- }
+    long stopMillis() {
+        long asked = spec().getStopGraceMillis() == 0 ? 5_000 : spec().getStopGraceMillis();
+        return Math.min(asked, Math.max(limit(), 30_000)) + job().getReplicaOf().getStopDelayMillis();
+    }
 
- long restartMillis() {
+    long restartMillis() {
         return spec().hasResizeTimeMillis()
                 ? spec().getResizeTimeMillis()
                 : SchedulingLimits.RESIZE_TIME_MILLIS_DEFAULT;

@@ -28,7 +28,10 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
         if (open != model.inService) {
             report(Check.TAKERS_KEEP_OFF_WINDOWS, (nodes() & ~open) == 0, () -> "may use " + Host.names(open));
         }
-        int level = step.placed().stream().mapToInt(held -> room.level(held.amounts())).max().orElse(0);
+        int level = step.placed().stream()
+                .mapToInt(held -> room.level(held.amounts()))
+                .max()
+                .orElse(0);
         model.reservations.stream()
                 .filter(one -> before.stream()
                         .anyMatch(old -> old.job().getUid().equals(one.job().getUid())
@@ -49,7 +52,9 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
     private void checkReservation(BackfillReservation reservation, int level) {
         Gang gang = taker.gang();
         Optional<Gang> holder = model.gang(reservation.job().getUid()).filter(one -> one.isWaiting(model.now));
-        if (holder.isEmpty() || (level > 0 && !holder.get().tenant().equals(gang.tenant())) || new Waiter(model, holder.get()).borrowsAt(level)) {
+        if (holder.isEmpty()
+                || (level > 0 && !holder.get().tenant().equals(gang.tenant()))
+                || new Waiter(model, holder.get()).borrowsAt(level)) {
             return;
         }
         int lead = model.policy.priority(holder.get()) - model.policy.priority(gang);
@@ -101,7 +106,8 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
                     && taker.kind() != Taker.Kind.MOVE
                     && step.victims().isEmpty()
                     && first.tenant().equals(taker.gang().tenant())
-                    && !waiter.borrowsAt(level) && limits.size() == 1
+                    && !waiter.borrowsAt(level)
+                    && limits.size() == 1
                     && limits.get(0).name().startsWith("tenant")
                     && ResourceKinds.SERVICE.in(model.state).isEmpty()
                     && Waiter.aheadOf(model, first).isEmpty()

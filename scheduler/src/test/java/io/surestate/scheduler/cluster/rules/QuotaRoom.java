@@ -62,11 +62,13 @@ final class QuotaRoom {
     }
 
     /** Returns whether a guarantee of at least this depth has room for so much. */
- boolean hasRoomAt(int level, Amounts taken) {
-   return IntStream.range(level - 1, guarantees.size()).anyMatch(at -> !guarantees.get(at).equals(Bounds.of(Quota.getDefaultInstance())) && guarantees.get(at).allow(usedOfGuarantee.get(at), taken));
- }
+    boolean hasRoomAt(int level, Amounts taken) {
+        return IntStream.range(level - 1, guarantees.size())
+                .anyMatch(at -> !guarantees.get(at).equals(Bounds.of(Quota.getDefaultInstance()))
+                        && guarantees.get(at).allow(usedOfGuarantee.get(at), taken));
+    }
 
- /** Returns the depth of the deepest tenant within whose guarantee this stays, or 0. */
+    /** Returns the depth of the deepest tenant within whose guarantee this stays, or 0. */
     int level(Amounts taken) {
         int level = guarantees.size();
         while (level > 0

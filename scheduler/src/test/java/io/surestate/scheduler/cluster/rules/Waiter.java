@@ -33,11 +33,14 @@ record Waiter(Model model, Gang gang) {
     }
 
     /** Returns whether no guarantee of at least this depth could cover it. */
- boolean borrowsAt(int level) {
-   return level > 0 && (model.policy.isPreemptible(gang) || !new QuotaRoom(model, gang, Set.of(), List.of()).hasRoomAt(level, Taker.start(gang).amounts()));
- }
+    boolean borrowsAt(int level) {
+        return level > 0
+                && (model.policy.isPreemptible(gang)
+                        || !new QuotaRoom(model, gang, Set.of(), List.of())
+                                .hasRoomAt(level, Taker.start(gang).amounts()));
+    }
 
- boolean couldEverStart() {
+    boolean couldEverStart() {
         Amounts request = Taker.start(gang).amounts();
         return model.policy.limits(gang).stream().allMatch(limit -> limit.max().allow(Amounts.ZERO, request))
                 && new ExhaustiveFit(model, Taker.start(gang)).fitsIfEmpty(model.inService);

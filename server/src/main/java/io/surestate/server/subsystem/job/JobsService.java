@@ -350,7 +350,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 boolean queued = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                         || (found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                                 && live.filter(JobEntry::wantsMore).isPresent());
-                if (found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) { reply.setPendingReason(NominationReason.of(view.state(), found.job())); }
+                if (found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) {
+                    reply.setPendingReason(NominationReason.of(view.state(), found.job()));
+                }
                 Optional<String> gate = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                                 || (found.live() && found.job().getStatus().hasArray())
                         ? GateReason.of(view.state(), found.job())

@@ -93,11 +93,15 @@ final class QueueListing {
         List<Job> jobs = present.nominatedJobs().stream()
                 .flatMap(uid -> present.job(uid).stream())
                 .map(JobEntry::job)
-                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED && (tenant.isEmpty() || job.getTenant().equals(tenant)))
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
+                        && (tenant.isEmpty() || job.getTenant().equals(tenant)))
                 .toList();
-        
+
         response.setPendingNominatedJobs(jobs.size());
-        jobs.stream().limit(limit).forEach(job -> response.addNominatedJobs(RegionWaits.entry(job, WaitReasons.of(NominationReason.code(job)), NominationReason.of(present, job))));
+        jobs.stream()
+                .limit(limit)
+                .forEach(job -> response.addNominatedJobs(RegionWaits.entry(
+                        job, WaitReasons.of(NominationReason.code(job)), NominationReason.of(present, job))));
     }
 
     /** Uids begin with the revision of the submission, so the newer jobs are at the end of the index. */

@@ -39,11 +39,16 @@ final class RegionWaits {
                 .filter(job -> tenant.isEmpty() || job.getTenant().equals(tenant))
                 .toList();
         response.setPendingRegionJobs(jobs.size());
-        jobs.stream().limit(limit).forEach(job -> response.addRegionJobs(entry(job, WaitReasons.ofGate(job).orElse(WaitReasons.NONE), GateReason.of(state, job).orElse(""))));
+        jobs.stream()
+                .limit(limit)
+                .forEach(job -> response.addRegionJobs(entry(
+                        job,
+                        WaitReasons.ofGate(job).orElse(WaitReasons.NONE),
+                        GateReason.of(state, job).orElse(""))));
     }
 
     /** Returns the entry of a job that has no position in the queue. */
- static QueueEntry entry(Job job, WaitReason code, String reason) {
+    static QueueEntry entry(Job job, WaitReason code, String reason) {
         return QueueEntry.newBuilder()
                 .setName(job.getName())
                 .setTenant(job.getTenant())

@@ -33,7 +33,8 @@ public final class GraceLimits {
     /** Returns the time between SIGTERM and SIGKILL. An agent may grant more to a job that sets none. */
     public long graceMillis() {
         JobSpec spec = job.getSpec();
-        boolean ofSbatch = spec.getAnnotationsList().stream().anyMatch(one -> one.getKey().equals(SlurmAnnotations.JOB_NAME));
+        boolean ofSbatch =
+                spec.getAnnotationsList().stream().anyMatch(one -> one.getKey().equals(SlurmAnnotations.JOB_NAME));
         long byDefault = ofSbatch ? JobLimits.STOP_GRACE_MILLIS_SBATCH : JobLimits.STOP_GRACE_MILLIS;
         return stopMillis(spec.getStopGraceMillis() == 0 ? byDefault : spec.getStopGraceMillis());
     }

@@ -279,8 +279,6 @@ final class DesiredTasks {
         slurmName(spec).ifPresent(desired::setDisplayName);
     }
 
-
-
     /** Every job of sbatch has one. */
     private static Optional<String> slurmName(JobSpec spec) {
         return spec.getAnnotationsList().stream()
