@@ -165,6 +165,11 @@ class TrueReasonsTest {
         JobExplanation why = runAndExplain(job("t", "waits", 2, 8, 0));
 
         assertThat(why.getReason()).contains("it cannot preempt until 2027-01-15T09:10:00Z");
+        assertThat(cluster.queue
+                        .waits()
+                        .reasonWithReclaim(cluster.live("waits").getUid())
+                        .orElseThrow())
+                .contains("it cannot preempt until 2027-01-15T09:");
         assertThat(why.getWaitsForList())
                 .containsExactly(
                         "the end of a minimum run time, at 2027-01-15T09:10:00Z",

@@ -80,6 +80,12 @@ public final class PreemptionObstacles {
                 .findFirst();
     }
 
+    /** Describes the wait for minimum run times that end at this timestamp. */
+    public static String minimumRunTime(long until) {
+        return "it cannot preempt until " + Instant.ofEpochSecond(until / 1_000)
+                + ", when the jobs in its way have had their minimum run time";
+    }
+
     /** Counts the tasks that complete the group's next slice. A task without a slice and a spare join alone. */
     private static int nextPart(Claimant claimant, TaskGroup group) {
         int tasks = Claimant.tasks(claimant.gang(), group);
@@ -189,10 +195,7 @@ public final class PreemptionObstacles {
                     Bisection.first(0, ends.length, at -> canPreempt(plan, ends[at]))
                             .orElse(ends.length - 1)];
             return Optional.of(new Obstacle(
-                    "it cannot preempt until " + Instant.ofEpochSecond(until / 1_000)
-                            + ", when the jobs in its way have had their minimum run time",
-                    OptionalLong.of(until),
-                    "a minimum run time"));
+                    PreemptionObstacles.minimumRunTime(until), OptionalLong.of(until), "a minimum run time"));
         }
 
         /** Says why a guarantee does not cover the job. */

@@ -8,8 +8,10 @@ import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.pending.PendingJobs;
 import io.surestate.scheduler.cluster.pending.SearchFailure;
+import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.value.JobState;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -127,6 +129,19 @@ public final class WaitExplainer {
                 .flatMap(entry -> records.failureOf(entry.requests()))
                 .map(failure -> failure.limits().excluded())
                 .orElse(Set.of());
+    }
+
+    /** Returns the {@link #reason} with the minimum run time for which the job waits, if nodes are reserved for it until then. */
+    public Optional<String> reasonWithReclaim(String uid) {
+        return reason(uid)
+                .map(text -> text
+                        + records.searches().reservations().of(List.of(uid)).all().stream()
+                                .filter(BackfillReservation::reclaims)
+                                .map(one -> "; "
+                                        + PreemptionObstacles.minimumRunTime(
+                                                one.start().orElseThrow()))
+                                .findFirst()
+                                .orElse(""));
     }
 
     /** Names the minimum run time for which the growth of a running gang waits, if it does. */

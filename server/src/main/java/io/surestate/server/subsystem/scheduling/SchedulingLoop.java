@@ -145,7 +145,7 @@ public final class SchedulingLoop implements Controller {
 
     /** Returns why a queued job did not fit when it was last tried, without what node pools add. Any thread may call this. */
     public Optional<String> queuedReason(String uid) {
-        return published().flatMap(queue -> queue.waits().reason(uid));
+        return published().flatMap(queue -> queue.waits().reasonWithReclaim(uid));
     }
 
     /** Returns the code of {@link #reason} for a job that is pending and not gated. It is empty unless this server leads. Any thread may call this. */
