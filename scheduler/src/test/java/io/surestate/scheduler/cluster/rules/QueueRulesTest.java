@@ -33,7 +33,7 @@ class QueueRulesTest {
 
     /** A change of the generators makes these ordinary clusters, so a fault also needs a test of its own. */
     @Test
-    @Tag("slow")
+    @Tag("scheduling")
     void theRulesHoldOnClustersWithRareSituations() {
         checkAll(LongStream.of(
                 5057, 5131, 5667, 5967, 6236, 7106, 7564, 7792, 8567, 9158, 9196, 9697, 10463, 11387, 12720, 12941,
