@@ -5,6 +5,7 @@ package io.surestate.scheduler.cluster.memory;
  *
  * @param <K> what each result is about, or {@link Void} if there is one for the whole cluster
  */
+@SuppressWarnings("UnusedTypeParameter") // They give the methods of the memory their types.
 public final class Key<K, V> {
     private static final int ENTRIES_MAX_DEFAULT = 1 << 17;
 
