@@ -21,7 +21,7 @@ final class OneVendor {
      */
     static Map<String, JobSpec> alternatives(JobSpec spec, GpuVendors installed) {
         if (installed.names().size() < 2) {
-            return Map.of();
+            return Collections.emptyMap();
         }
         List<TaskGroup> bound = spec.getGroupsList().stream()
                 .filter(group -> binds(spec, group))

@@ -18,7 +18,7 @@ public final class GpuVendors {
                 modelsByVendor
                         .computeIfAbsent(device.vendor(), _ -> new TreeMap<>())
                         .merge(device.model(), sign, (nodes, more) -> nodes + more == 0 ? null : nodes + more);
-                modelsByVendor.remove(device.vendor(), Map.of());
+                modelsByVendor.remove(device.vendor(), Collections.emptyMap());
             }
         }
     }
@@ -34,7 +34,8 @@ public final class GpuVendors {
 
     /** Returns whether a request accepts the vendor, and one of its models. */
     public boolean offers(String vendor, DeviceRequest request) {
-        Set<String> models = modelsByVendor.getOrDefault(vendor, Map.of()).keySet();
+        Set<String> models =
+                modelsByVendor.getOrDefault(vendor, Collections.emptyMap()).keySet();
         return (request.getVendor().isEmpty() || request.getVendor().equals(vendor))
                 && (request.getModel().isEmpty() || models.contains(request.getModel()))
                 && (request.getModelsCount() == 0 || !Collections.disjoint(models, request.getModelsList()));

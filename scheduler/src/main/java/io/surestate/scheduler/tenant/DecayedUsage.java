@@ -88,7 +88,7 @@ public final class DecayedUsage {
     public Map<String, Double> of(String share, long now) {
         Map<String, Double> usage = new LinkedHashMap<>();
         double window = window(now);
-        byShare.getOrDefault(share, Map.of())
+        byShare.getOrDefault(share, Collections.emptyMap())
                 .forEach((resource, sum) -> usage.put(
                         resource, Math.max(0, sum.held() * window + sum.remainder() * kept(sum.step(), step(now)))));
         return usage;
