@@ -242,7 +242,8 @@ public final class DefaultScheduler implements Scheduler {
         return byVendor.entrySet().stream()
                 .map(one -> "; with " + one.getKey() + ", "
                         + rows.misfit(requests(one.getValue()).getLast(), allowed))
-                .collect(Collectors.joining("", "its GPUs must be of one vendor", ""));
+                .collect(Collectors.joining(
+                        "", "its GPUs must be of one vendor, unless its topology has mixedVendors", ""));
     }
 
     /** Returns the budget or fabric pool that alone keeps the first alternative of a pending gang from fitting. */

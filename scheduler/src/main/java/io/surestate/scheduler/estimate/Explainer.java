@@ -23,6 +23,7 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.StoppingTask;
 import io.surestate.scheduler.cluster.memory.Memory;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
@@ -431,6 +432,11 @@ public final class Explainer {
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining("; "));
             return Stream.of("hardware that is out of service" + (causes.isEmpty() ? "" : ": " + causes));
+        }
+        List<StoppingTask> overdue = StoppingTask.overdue(state, new ClusterTime(snapshot.clusterMillis()));
+        if (!overdue.isEmpty()) {
+            return Stream.of(
+                    "an end that cannot be predicted, such as " + overdue.get(0).describe(state, job));
         }
         List<Job> unknown = snapshot.state().jobs().stream()
                 .map(JobEntry::job)

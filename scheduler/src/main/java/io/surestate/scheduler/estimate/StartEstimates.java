@@ -16,6 +16,7 @@ import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.job.StoppingTask;
 import io.surestate.scheduler.estimate.ExpectedStarts.End;
 import io.surestate.scheduler.estimate.ExpectedStarts.Start;
 import io.surestate.scheduler.virtual.ClusterRefusal;
@@ -135,10 +136,15 @@ final class StartEstimates {
         return extrapolated.simulatedUntil(now(), starts, !ends.isEmpty());
     }
 
+    /** Tasks that are being stopped end at once. The end of one that is overdue cannot be predicted. */
     private void begin() {
+        List<Job> overdue = StoppingTask.overdue(snapshot.state(), new ClusterTime(snapshot.clusterMillis())).stream()
+                .flatMap(task -> task.job().stream())
+                .distinct()
+                .toList();
         for (JobEntry entry : snapshot.state().jobs()) {
             Job job = entry.job();
-            if (entry.count(TaskState.TASK_STATE_STOPPING) > 0) {
+            if (entry.count(TaskState.TASK_STATE_STOPPING) > 0 && !overdue.contains(job)) {
                 recordEnd(
                         new End(now(), job, End.Cause.FINISHED),
                         entry.tasks().stream()

@@ -149,6 +149,19 @@ class SlowVictimsTest {
         assertThat(explanation.getReason()).startsWith("the stop of job b0 on node h-0, due by 2027-01-15T08:00:06Z");
     }
 
+    @Test
+    void noStartIsExpectedFromAStopThatIsOverdue() {
+        borrowers(2);
+        cluster.hang("b1");
+        cluster.run(job("owner", "claimant", 1, 4, 0));
+        cluster.pass(2 * MINUTE);
+
+        JobExplanation explanation = Explainer.explain(cluster.snapshot("b0"), cluster.live("b0"));
+
+        assertThat(explanation.getExpectedStartMillis()).isZero();
+        assertThat(explanation.getWaitsForList()).singleElement().asString().contains("the stop of job b1 on node");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void aJobWithinItsGuaranteePassesItsTenantsReservationThatBorrows(int priorityOfTheLargeJob) {

@@ -96,7 +96,8 @@ class CloseGpusTest {
         occupy("nvidia-2", 4);
         cluster.run(job("t", "wide", 2, 4, 0));
         assertThat(cluster.reason("wide"))
-                .startsWith("its GPUs must be of one vendor; with AMD, group g: 1 of 2 tasks fit")
+                .startsWith(
+                        "its GPUs must be of one vendor, unless its topology has mixedVendors; with AMD, group g: 1 of 2 tasks fit")
                 .contains("; with NVIDIA, group g: 1 of 2 tasks fit");
         assertThat(cluster.waitReason("wide")).isEqualTo("RESOURCES");
     }

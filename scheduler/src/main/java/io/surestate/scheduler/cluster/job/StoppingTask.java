@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A task that was told to stop, and still holds its resources.
+ * A task that is being stopped, and still holds its resources.
  *
  * @param job is empty if that was cancelled by force
  * @param due when the task has had all its grace periods
@@ -45,6 +45,13 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
                             since.plus(job.map(own -> new GraceLimits(state, own).longestStopMillis())
                                     .orElse(JobLimits.STOP_GRACE_MILLIS)));
                 })
+                .toList();
+    }
+
+    /** Returns those that are overdue at this time. */
+    public static List<StoppingTask> overdue(ClusterState state, ClusterTime now) {
+        return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream())).stream()
+                .filter(task -> !task.overdueAt().isAfter(now))
                 .toList();
     }
 
