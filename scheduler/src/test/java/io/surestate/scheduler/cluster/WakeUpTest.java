@@ -25,8 +25,8 @@ class WakeUpTest {
     @Test
     void aJobStartsWhenFairShareMovesItAheadOfTheReservation() {
         TestCluster cluster = new TestCluster().nodes(2, "h", 4);
-        cluster.submit(job("b", "past", 2, 4, 0), 12 * HOUR);
-        cluster.pass(12 * HOUR);
+        cluster.submit(job("b", "past", 2, 4, 0), 3 * HOUR);
+        cluster.pass(3 * HOUR);
         cluster.run(job("a", "endless", 1, 1, 0));
         cluster.run(job("a", "gang", 2, 4, 0));
         cluster.pass(10 * MINUTE);
