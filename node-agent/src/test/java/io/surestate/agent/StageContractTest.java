@@ -66,7 +66,7 @@ class StageContractTest {
         ATTACH("attach"),
         SECRETS("secrets"),
         DETACH("attach"),
-        EPILOG("prolog");
+        EPILOG("epilog");
 
         private final String stage;
 

@@ -58,6 +58,11 @@ final class PrologStage implements TaskStage {
     }
 
     @Override
+    public String nameWhile(String awaited) {
+        return awaited.equals(EPILOG) ? "epilog" : name();
+    }
+
+    @Override
     public EndCode failureCode() {
         return EndCode.END_CODE_PROLOG_FAILED;
     }
@@ -101,12 +106,20 @@ final class PrologStage implements TaskStage {
             join(run, task);
         }
         return switch (run.phase) {
-            case WAITING -> new Preparation.Waiting(node.isChecked() ? "the prolog" : "the health checks");
+            case WAITING -> new Preparation.Waiting(beforeProlog(run.jobUid));
             case PROLOG -> new Preparation.Waiting("the prolog");
             case OPEN -> run.prologError.isEmpty() ? Preparation.READY : new Preparation.Waiting(EPILOG);
             case EPILOG -> new Preparation.Waiting(EPILOG);
             case DONE -> new Preparation.Failed(run.failedCheck.orElse(HookFailures.ofProlog(run.prologError)));
         };
+    }
+
+    /** A prolog begins only after the epilog of the job's earlier tasks. */
+    private String beforeProlog(String jobUid) {
+        if (runs.stream().anyMatch(earlier -> earlier.jobUid.equals(jobUid) && earlier.phase == Phase.EPILOG)) {
+            return EPILOG;
+        }
+        return node.isChecked() ? "the prolog" : "the health checks";
     }
 
     private JobRun open(DesiredTask task) {

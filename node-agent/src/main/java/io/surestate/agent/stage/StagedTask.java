@@ -111,7 +111,7 @@ final class StagedTask {
     private void waitIn(TaskStage stage, String what) {
         wait = Optional.of(StageWait.newBuilder()
                 .setAllocationId(desired.getAllocation().getId())
-                .setStage(stage.name())
+                .setStage(stage.nameWhile(what))
                 .setMessage(TaskStates.cut(what))
                 .build());
     }

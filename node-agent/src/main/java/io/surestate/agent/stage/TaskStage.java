@@ -16,6 +16,11 @@ public interface TaskStage {
     /** What users see while a task waits here: one lower-case word. */
     String name();
 
+    /** Returns what users see while a task waits here for this, as a {@link Preparation} or a {@link Release} has named it. */
+    default String nameWhile(String awaited) {
+        return name();
+    }
+
     /** The code of a task that this stage keeps from starting. */
     EndCode failureCode();
 

@@ -12,6 +12,7 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.RepairOrder;
+import io.surestate.api.v1.StageWait;
 import io.surestate.api.v1.TaskState;
 import io.surestate.daemon.Hook;
 import java.io.IOException;
@@ -117,6 +118,24 @@ class NodeHooksTest {
         assertThat(states()).containsExactly(TaskState.TASK_STATE_FAILED, TaskState.TASK_STATE_CANCELLED);
         assertThat(hooks.report().orElseThrow().getEpilogError()).isEqualTo("exit code 1: broken");
         assertThat(Files.readAllLines(dir.resolve("calls"))).containsExactly("prolog j", "epilog j");
+    }
+
+    @Test
+    void anEndedTaskAndTheNextOfItsJobBothWaitForTheEpilog() throws IOException {
+        startAgent("b");
+        wanted = List.of(Tasks.shell(1, "fail"));
+        poll();
+        assertThat(runner.waits()).extracting(StageWait::getStage).containsExactly("prolog");
+        work.remove().run();
+        poll();
+        poll();
+
+        wanted = List.of(Tasks.shell(2, "long"));
+        poll();
+
+        assertThat(runner.waits())
+                .extracting(wait -> wait.getStage() + ": " + wait.getMessage())
+                .containsExactly("epilog: the epilog", "epilog: the epilog");
     }
 
     @Test
