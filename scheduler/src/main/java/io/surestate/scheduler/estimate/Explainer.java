@@ -111,18 +111,25 @@ public final class Explainer {
         return explain(snapshot.withState(cluster.state()), submitted);
     }
 
-    /** Explains a job that runs or has ended, which needs no queue. Returns empty for a job that waits. */
-    public static Optional<JobExplanation> explainStarted(Job job) {
+    /** Explains a job that runs, is being stopped or has ended, which needs no queue. Returns empty for a job that waits to start. */
+    public static Optional<JobExplanation> explainStarted(ClusterState state, Job job) {
         JobPhase phase = job.getStatus().getPhase();
-        return phase == JobPhase.JOB_PHASE_PENDING || phase == JobPhase.JOB_PHASE_NOMINATED
-                ? Optional.empty()
-                : Optional.of(JobExplanation.newBuilder()
-                        .setReason("nothing: it is " + phase.name().replace("JOB_PHASE_", ""))
-                        .build());
+        if (phase == JobPhase.JOB_PHASE_PENDING || phase == JobPhase.JOB_PHASE_NOMINATED) {
+            return Optional.empty();
+        }
+        List<StoppingTask> stopping = StoppingTask.among(
+                state,
+                state.job(job.getUid()).filter(any -> phase != JobPhase.JOB_PHASE_RUNNING).stream()
+                        .flatMap(entry -> entry.tasks().stream())
+                        .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream()));
+        String awaited = stopping.isEmpty() ? "nothing:" : NominationReason.stops(state, job, stopping) + ";";
+        return Optional.of(JobExplanation.newBuilder()
+                .setReason(awaited + " it is " + phase.name().replace("JOB_PHASE_", ""))
+                .build());
     }
 
     JobExplanation explain() {
-        return explainStarted(job).orElseGet(this::waiting);
+        return explainStarted(present, job).orElseGet(this::waiting);
     }
 
     private JobExplanation waiting() {

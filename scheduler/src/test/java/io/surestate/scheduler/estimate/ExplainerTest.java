@@ -59,6 +59,19 @@ class ExplainerTest {
     }
 
     @Test
+    void aVictimWaitsForTheStopOfItsOwnTasks() {
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(devices("gpu", 16)));
+        cluster.run(job("guest", "victim", 2, 8, 0));
+        cluster.pass(MINUTE);
+        cluster.hang("victim");
+        cluster.run(job("owner", "claimant", 2, 8, 0));
+
+        assertThat(explain("victim").getReason())
+                .isEqualTo("the stop of job victim on node h-0, due by 2027-01-15T08:01:05Z, and of 1 further task;"
+                        + " it is RESTARTING");
+    }
+
+    @Test
     void namesExpansionMemory() {
         Job.Builder waits = job("t", "waits", 1, 1, HOUR);
         waits.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setExpansionMemoryBytes(1);

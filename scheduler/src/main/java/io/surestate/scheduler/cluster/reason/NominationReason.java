@@ -33,10 +33,14 @@ public final class NominationReason {
             if (awaited.isEmpty()) {
                 return "its resources are nominated for it and still being released";
             }
-            return awaited.get(0).describe(state, job)
-                    + (awaited.size() > 1 ? ", and of " + Words.counted(awaited.size() - 1L, "further task") : "")
-                    + "; the resources are nominated for it";
+            return stops(state, job, awaited) + "; the resources are nominated for it";
         });
+    }
+
+    /** Describes the first of these stops to the owner of a job that waits for them, and counts the others. */
+    public static String stops(ClusterState state, Job job, List<StoppingTask> awaited) {
+        return awaited.getFirst().describe(state, job)
+                + (awaited.size() > 1 ? ", and of " + Words.counted(awaited.size() - 1L, "further task") : "");
     }
 
     /** Returns the reason, or empty if the job waits for neither replacements nor its backoff. */

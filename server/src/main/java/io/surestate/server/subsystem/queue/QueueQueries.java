@@ -124,7 +124,7 @@ public final class QueueQueries {
                     .setReason("earlier elements of its array")
                     .build());
         }
-        return Explainer.explainStarted(job)
+        return Explainer.explainStarted(view.state(), job)
                 .map(started -> withGrowth(view, job, started))
                 .or(() -> explainSetAside(job))
                 .map(CompletableFuture::completedFuture)
