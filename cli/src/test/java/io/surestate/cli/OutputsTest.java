@@ -77,6 +77,22 @@ class OutputsTest {
     }
 
     @Test
+    void aRunThatIsBeingStoppedForARestartIsEffectiveUntilItsCheckpoint() {
+        GetJobResponse.Builder job = Samples.running().toBuilder();
+        job.getJobBuilder()
+                .getStatusBuilder()
+                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
+                .setRunStartedMillis(Samples.BIRTH + 5_000)
+                .getCheckpointBuilder()
+                .setCommittedMillis(Samples.BIRTH + 20_000);
+        cluster.jobs.clear();
+        cluster.jobs.add(job.build());
+
+        assertThat(CommandRun.of(cluster, "job", "get", "count-up").out())
+                .containsPattern("Effective: +25.0 % of the time, 15s of 1m\n");
+    }
+
+    @Test
     void aServiceHasNoEffectiveTime() {
         GetJobResponse.Builder job = Samples.running().toBuilder();
         job.getJobBuilder().getSpecBuilder().setType(JobType.JOB_TYPE_SERVICE);

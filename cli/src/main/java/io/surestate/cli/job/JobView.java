@@ -3,6 +3,7 @@ package io.surestate.cli.job;
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobGates;
+import io.surestate.api.KeptWork;
 import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.node.ShortNames;
@@ -10,6 +11,7 @@ import io.surestate.api.task.KeptSteps;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobDomain;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
@@ -115,8 +117,9 @@ final class JobView {
      */
     private String effective(GetJobResponse reply, LiveJobUsage live) {
         JobStatus status = reply.getJob().getStatus();
-        EffectiveTime time =
-                ages.effective(status, reply.getSilentSinceMillis()).without(live.getStalledMillis());
+        EffectiveTime time = status.getPhase() == JobPhase.JOB_PHASE_RESTARTING
+                ? ages.effective(status, keptUntil(reply.getJob()))
+                : ages.effective(status, reply.getSilentSinceMillis()).without(live.getStalledMillis());
         return status.getStartedMillis() == 0
                         || status.hasArray()
                         || JobGates.isRemote(reply.getJob())
@@ -124,6 +127,13 @@ final class JobView {
                 ? ""
                 : time.milli() / 10 + "." + time.milli() % 10 + " % of the time, "
                         + Ages.length(time.productiveMillis()) + " of " + Ages.length(time.availableMillis());
+    }
+
+    /** A run that is being stopped for another attempt counts as it will once it has ended. */
+    private long keptUntil(Job job) {
+        return Math.max(
+                job.getStatus().getRunStartedMillis(),
+                KeptWork.untilMillis(job.getSpec(), job.getStatus(), ages.nowMillis()));
     }
 
     /** Formats the stages that tasks wait in. */

@@ -2,6 +2,7 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.ClockSteps;
 import io.surestate.api.EffectiveTime;
+import io.surestate.api.KeptWork;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.EndCode;

@@ -1,12 +1,12 @@
-package io.surestate.statemachine.job;
+package io.surestate.api;
 
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatusOrBuilder;
 import io.surestate.api.v1.NodeWait;
 
-/** Decides how much of a run's work was kept. Pure. */
-final class KeptWork {
+/** Decides how much of a run's work was kept. Apply uses this too. Pure. */
+public final class KeptWork {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** A node that is back reports within this time which of its tasks have ended. */
@@ -17,9 +17,9 @@ final class KeptWork {
     /**
      * Returns the timestamp until which the work of a run that ends now was kept.
      *
-     * @param status already in the phase that follows the run
+     * @param status already in the phase that follows the run, or RESTARTING
      */
-    static long untilMillis(JobSpec spec, JobStatusOrBuilder status, long nowMillis) {
+    public static long untilMillis(JobSpec spec, JobStatusOrBuilder status, long nowMillis) {
         if (status.getPhase() == JobPhase.JOB_PHASE_SUCCEEDED) {
             return nowMillis;
         }
