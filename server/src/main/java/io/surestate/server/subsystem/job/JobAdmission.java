@@ -81,6 +81,7 @@ public final class JobAdmission {
                 .addAllAnnotations(LabelAdmission.annotations(request.getAnnotationsList()))
                 .clearGroups()
                 .addAllGroups(groups(request.getGroupsList()));
+        spec.getGroupsList().forEach(group -> TopologyAdmission.checkWithinJob(group, request.getTopology()));
         if (request.hasSavesState()) {
             checkSavedState(request);
         }

@@ -1,8 +1,10 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
 import io.surestate.api.field.Spreads;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.server.api.Problems;
 
@@ -20,10 +22,7 @@ final class TopologyAdmission {
             throw Problems.invalid(
                     field + ".maxPerDomain: " + requested.getMaxPerDomain() + " (expected: together with spread)");
         }
-        boolean inOneDomain = !requested.getSpread().isEmpty()
-                && (requested.getSpread().equals(requested.getWithin())
-                        || (requested.getRequired() && requested.getSpread().equals(requested.getPack())));
-        if (inOneDomain && count > Math.max(1, requested.getMaxPerDomain())) {
+        if (isSpreadOverOneDomain(requested, count, requested)) {
             throw Problems.invalid(field + ".spread: \"" + requested.getSpread()
                     + "\" (expected: another level than that of which one " + "domain must hold all " + count
                     + " tasks)");
@@ -45,6 +44,25 @@ final class TopologyAdmission {
         if (ofGroups) {
             throw Problems.invalid(field + ": slices or spread (expected: these in the topology of a group)");
         }
+    }
+
+    /** Refuses a group whose spread keeps even its fewest tasks out of the one domain that must hold the whole job. */
+    static void checkWithinJob(TaskGroup group, Topology ofJob) {
+        String level = group.getTopology().getSpread();
+        int tasks = GroupSize.min(group);
+        if (isSpreadOverOneDomain(group.getTopology(), tasks, ofJob)) {
+            throw Problems.invalid("groups." + group.getName() + ".topology.spread: \"" + level
+                    + "\" (expected: another level, since the job's topology."
+                    + (level.equals(ofJob.getWithin()) ? "within" : "pack with required") + " puts all " + tasks
+                    + " tasks in one " + level + ")");
+        }
+    }
+
+    private static boolean isSpreadOverOneDomain(Topology spread, int tasks, Topology packed) {
+        String level = spread.getSpread();
+        return !level.isEmpty()
+                && tasks > Math.max(1, spread.getMaxPerDomain())
+                && (level.equals(packed.getWithin()) || (packed.getRequired() && level.equals(packed.getPack())));
     }
 
     private static void packing(String field, Topology requested) {

@@ -416,6 +416,28 @@ class JobAdmissionTest {
         expectInvalid(spec(spec -> spec.setTopology(Topology.newBuilder().setSpread("rack"))), "topology");
     }
 
+    @Test
+    void namesTheConflictBetweenOneDomainForTheJobAndTheSpreadOfAGroup() {
+        Job.Builder job = group(group -> group.setCount(2).getTopologyBuilder().setSpread("node")).toBuilder();
+        job.getSpecBuilder().getTopologyBuilder().setWithin("node");
+        expectInvalid(
+                job.build(),
+                "groups.g.topology.spread: \"node\" (expected: another level, since the job's topology.within puts all 2"
+                        + " tasks in one node)");
+
+        job.getSpecBuilder().setTopology(Topology.newBuilder().setPack("node").setRequired(true));
+        assertThatThrownBy(() -> admit(job.build())).hasMessageContaining("the job's topology.pack with required");
+
+        job.getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        admit(job.build());
+        job.getSpecBuilder()
+                .getGroupsBuilder(0)
+                .clearMinCount()
+                .getTopologyBuilder()
+                .setMaxPerDomain(2);
+        admit(job.build());
+    }
+
     private static void expectTopology(UnaryOperator<Topology.Builder> change, String field) {
         Topology.Builder topology = change.apply(Topology.newBuilder());
         expectInvalid(group(group -> group.setCount(4).setTopology(topology)), "groups.g.topology." + field);
