@@ -112,6 +112,21 @@ class CloseGpusTest {
     }
 
     @Example
+    void aGroupIsBoundToOneVendorUnlessItOrItsJobAllowsSeveral() {
+        oneOfEachVendor();
+        Job.Builder job = job("t", "mixed", 2, 3, 0);
+        gpus(secondGroup(job).setCount(1)).setCount(1);
+        job.getSpecBuilder().getGroupsBuilder(1).getTopologyBuilder().setMixedVendors(true);
+        cluster.run(job);
+        assertThat(cluster.runningNames()).isEmpty();
+
+        group(job).getTopologyBuilder().setMixedVendors(true);
+        job.getSpecBuilder().getGroupsBuilder(1).clearTopology();
+        cluster.run(job.setName("allowed"));
+        assertThat(cluster.nodesOf("allowed")).contains("amd", "nvidia");
+    }
+
+    @Example
     void groupsThatNameModelsOfTwoVendorsGetThem() {
         oneOfEachVendor();
         Job.Builder mixed = job("t", "mixed", 1, 4, 0);
