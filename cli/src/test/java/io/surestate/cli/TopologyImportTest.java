@@ -54,8 +54,8 @@ class TopologyImportTest {
                 node gpu-7  8 cores  2 devices
                 ├─ numa 0  cores 0-3
                 ├─ numa 1  cores 4-7
-                ├─ 1 x GPU (0)
-                ├─ 1 x GPU numa 1 (1)
+                ├─ 1 x GPU NVIDIA (0)
+                ├─ 1 x GPU NVIDIA numa 1 (1)
                 ├─ nic NIC0
                 └─ link 0-1  NVLINK  2400Gbps
                 """);

@@ -113,11 +113,12 @@ final class NodeText {
         return out.toString();
     }
 
-    /** Devices of one kind and model in one line each: {@code 8 x GPU H100 80Gi (0-7)}. */
+    /** Devices of one kind and model in one line each: {@code 8 x GPU NVIDIA H100 80Gi (0-7)}. */
     static List<String> devices(List<Device> devices) {
         Map<String, List<Integer>> ordinals = new LinkedHashMap<>();
         for (Device device : devices) {
             String what = EnumNames.shortName(device.getKind().getValueDescriptor())
+                    + vendor(device)
                     + (device.getModel().isEmpty() ? "" : " " + device.getModel())
                     + (device.getPartition().isEmpty() ? "" : " " + device.getPartition())
                     + (device.getMemoryBytes() == 0 ? "" : " " + Sizes.about(device.getMemoryBytes()))
@@ -128,6 +129,12 @@ final class NodeText {
         return ordinals.entrySet().stream()
                 .map(entry -> entry.getValue().size() + " x " + entry.getKey() + " (" + ranges(entry.getValue()) + ")")
                 .toList();
+    }
+
+    /** Returns nothing if the vendor is unknown, or the model begins with it. */
+    private static String vendor(Device device) {
+        String vendor = device.getVendor();
+        return device.getModel().regionMatches(true, 0, vendor, 0, vendor.length()) ? "" : " " + vendor;
     }
 
     /** Such as {@code " [crypto, overlay]"}; empty for none. */
