@@ -388,6 +388,9 @@ public final class FeatureLevels {
     /** The sums of usage include memory. */
     public static final int SUMMED_MEMORY = 14;
 
+    /** Only its claimant or an admin withdraws a turn, or releases its hold with a plan. */
+    public static final int OWNED_TURNS = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

@@ -32,7 +32,7 @@ public final class ClaimTurnsHandler {
         }
         for (String uid : command.getWithdrawList()) {
             find(txn, caller, command, uid)
-                    .filter(job -> job.getStatus().hasTurn())
+                    .filter(job -> job.getStatus().hasTurn() && Turns.mayEnd(txn, caller, job))
                     .ifPresent(job -> Turns.withdraw(txn, job));
         }
         for (String uid : command.getClaimList()) {

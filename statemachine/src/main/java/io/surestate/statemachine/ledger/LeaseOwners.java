@@ -67,12 +67,13 @@ public final class LeaseOwners {
                 .map(one -> denied(command, "allocation " + one.getId(), one.getPrincipal()));
     }
 
-    /** What was made without authentication belongs to the whole tenant. */
     private static boolean isOfAnother(Envelope command, String tenant, String owner) {
-        return tenant.equals(command.getTenant())
-                && !owner.isEmpty()
-                && !owner.equals(Roles.ANONYMOUS)
-                && !owner.equals(command.getPrincipal());
+        return tenant.equals(command.getTenant()) && !isOwner(command.getPrincipal(), owner);
+    }
+
+    /** What was made without authentication belongs to the whole tenant. */
+    static boolean isOwner(String principal, String owner) {
+        return owner.isEmpty() || owner.equals(Roles.ANONYMOUS) || owner.equals(principal);
     }
 
     private static Outcome denied(Envelope command, String what, String owner) {

@@ -15,6 +15,7 @@ import io.surestate.api.v1.Turn;
 import io.surestate.log.v1.HoldPlan;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.state.JobEntry;
@@ -87,9 +88,19 @@ final class Turns {
                     .filter(job -> job.getStatus().hasTurn()
                             && gang.getPlacementsCount() > 0
                             && caller.mayTouch(job.getTenant())
+                            && mayEnd(txn, caller, job)
                             && plan.getScheduler().equals(job.getSpec().getScheduler()))
                     .ifPresent(job -> release(txn, job));
         }
+    }
+
+    /** Returns whether the caller may end the job's turn, which belongs to its claimant as a hold does to its owner. */
+    static boolean mayEnd(StateTransaction txn, Caller caller, Job job) {
+        return !txn.hasLevel(FeatureLevels.OWNED_TURNS)
+                || caller.anyOwner()
+                || caller.tenant().isEmpty()
+                || LeaseOwners.isOwner(
+                        caller.principal(), job.getStatus().getTurn().getClaimant());
     }
 
     /** Returns whether the queue has made this hold as the turn of a job. */

@@ -165,6 +165,65 @@ class TurnTest {
         assertThat(cluster.job(uid).getStatus().hasTurn()).isFalse();
     }
 
+    private static Envelope by(String principal, Envelope command) {
+        return command.toBuilder().setPrincipal(principal).build();
+    }
+
+    /** Grants the turn that the principal {@code ann} claims at this feature level. */
+    private GangPlacement.Builder grantToAnn(int level) {
+        cluster.run(Commands.raiseLevel(level));
+        String uid = submit("a");
+        cluster.run(by("ann", of(claims(uid))));
+        return grant(uid).toBuilder();
+    }
+
+    @Test
+    void anotherPrincipalNeitherTakesNorFreesWhatIsHeld() {
+        GangPlacement.Builder gang = grantToAnn(FeatureLevels.OWNED_TURNS);
+        Turn granted = turn(gang.getJobUid());
+        GangPlacement.Builder stale = gang.clone().setAttempt(99);
+
+        for (Envelope command : List.of(
+                Plans.commit(gang),
+                Plans.hold(60_000, gang),
+                Plans.commit(Plans.plan(PlanMode.PLAN_MODE_PER_GROUP, stale)),
+                of(claims().addWithdraw(gang.getJobUid())))) {
+            cluster.run(by("bob", command));
+
+            assertThat(turn(gang.getJobUid())).isEqualTo(granted);
+            assertThat(states()).containsExactly(AllocationState.ALLOCATION_STATE_HELD);
+        }
+        cluster.run(by("ann", Plans.commit(gang)));
+        assertThat(states()).containsExactly(AllocationState.ALLOCATION_STATE_BOUND);
+    }
+
+    @Test
+    void anAdminTakesWhatIsHeldForAnotherPrincipal() {
+        Envelope plan = by("bob", Plans.commit(grantToAnn(FeatureLevels.OWNED_TURNS)));
+
+        cluster.run(plan.toBuilder().setAnyOwner(true).build());
+
+        assertThat(states()).containsExactly(AllocationState.ALLOCATION_STATE_BOUND);
+    }
+
+    @Test
+    void theLeaderWithdrawsTheClaimOfAnyPrincipal() {
+        String uid = grantToAnn(FeatureLevels.OWNED_TURNS).getJobUid();
+
+        cluster.run(Envelope.newBuilder()
+                .setClaimTurns(ClaimTurns.newBuilder().addWithdraw(uid))
+                .build());
+
+        assertThat(states()).isEmpty();
+    }
+
+    @Test
+    void anyPrincipalTakesWhatIsHeldBelowTheFeatureLevel() {
+        cluster.run(by("bob", Plans.commit(grantToAnn(FeatureLevels.OWNED_TURNS - 1))));
+
+        assertThat(states()).containsExactly(AllocationState.ALLOCATION_STATE_BOUND);
+    }
+
     @Test
     void onlyPendingJobsOfThatSchedulerAndTenantAreClaimed() {
         String own = submit("own");

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Withdraws the turns that were claimed by a scheduler whose lease has ended. It reads the jobs only after an election, and when a
- * scheduler that has claimed has no lease. Only the leader loop calls it, except where a method says otherwise.
+ * Withdraws the turns that were claimed by a scheduler whose lease has ended or gone to another principal. It reads the jobs only after
+ * an election, and when a principal that has claimed has no lease. Only the leader loop calls it, except where a method says otherwise.
  */
 final class OrphanedClaims implements Controller {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -35,9 +35,12 @@ final class OrphanedClaims implements Controller {
     private long dueNanos;
 
     /** @param tenant is empty if its claims can be for any */
-    private record Claimant(String scheduler, String tenant) {
+    private record Claimant(String scheduler, String tenant, String principal) {
         static Claimant of(Job job) {
-            return new Claimant(job.getSpec().getScheduler(), job.getTenant());
+            return new Claimant(
+                    job.getSpec().getScheduler(),
+                    job.getTenant(),
+                    job.getStatus().getTurn().getClaimant());
         }
     }
 
@@ -50,8 +53,8 @@ final class OrphanedClaims implements Controller {
     }
 
     /** Notes that a request to claim turns has been decided. Any thread may call this. */
-    void claimed(String scheduler, String tenant) {
-        at.loop().execute(() -> claimants.add(new Claimant(scheduler, tenant)));
+    void claimed(String scheduler, String tenant, String principal) {
+        at.loop().execute(() -> claimants.add(new Claimant(scheduler, tenant, principal)));
     }
 
     @Override
@@ -86,7 +89,7 @@ final class OrphanedClaims implements Controller {
     }
 
     private boolean hasLease(Claimant claimant) {
-        return leases.serves(claimant.scheduler(), claimant.tenant());
+        return leases.serves(claimant.scheduler(), claimant.tenant(), claimant.principal());
     }
 
     /** This runs on the planner's thread. */

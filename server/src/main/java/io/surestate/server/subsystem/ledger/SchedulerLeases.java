@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Which copy of each external scheduler is active. Only the leader's memory has that, so a new leader learns it from the copies.
@@ -26,7 +27,11 @@ final class SchedulerLeases implements Controller {
 
     private record Key(String tenant, String scheduler) {}
 
-    private record Lease(String principal, String holder, long renewedNanos) {}
+    private record Lease(String principal, String holder, long renewedNanos) {
+        boolean isOf(Identity caller, String copy) {
+            return principal.equals(caller.getPrincipal()) && holder.equals(copy);
+        }
+    }
 
     private final LongSupplier nanos;
     private final Map<Key, Lease> leases = new HashMap<>();
@@ -64,7 +69,7 @@ final class SchedulerLeases implements Controller {
         Lease held = renewedWithin(LEASE_NANOS, key).orElse(null);
         boolean granted = held == null
                 ? request.getActive() || now - begunNanos >= LEASE_NANOS
-                : held.holder().equals(request.getHolder());
+                : held.isOf(caller, request.getHolder());
         if (granted) {
             if (held == null) {
                 requireRoom(caller.getPrincipal());
@@ -82,7 +87,7 @@ final class SchedulerLeases implements Controller {
     /** Returns a refusal for a copy that does not have the lease. */
     synchronized Optional<Refused> refusal(Identity caller, String scheduler, String holder) {
         boolean holds = renewedWithin(LEASE_NANOS, new Key(caller.getTenant(), scheduler))
-                .filter(lease -> lease.holder().equals(holder))
+                .filter(lease -> lease.isOf(caller, holder))
                 .isPresent();
         return holds
                 ? Optional.empty()
@@ -91,12 +96,13 @@ final class SchedulerLeases implements Controller {
                         Names.message("holder", holder, "the copy that has the lease of scheduler " + scheduler)));
     }
 
-    /** Returns whether a scheduler of this name may place the tenant's jobs. A new leader assumes that at first. */
-    synchronized boolean serves(String scheduler, String tenant) {
+    /** Returns whether this principal's scheduler of this name may place the tenant's jobs. A new leader assumes that at first. */
+    synchronized boolean serves(String scheduler, String tenant, String principal) {
         return !leading
                 || nanos.getAsLong() - begunNanos < CLAIM_NANOS
-                || renewedWithin(CLAIM_NANOS, new Key("", scheduler)).isPresent()
-                || renewedWithin(CLAIM_NANOS, new Key(tenant, scheduler)).isPresent();
+                || Stream.of("", tenant)
+                        .flatMap(bound -> renewedWithin(CLAIM_NANOS, new Key(bound, scheduler)).stream())
+                        .anyMatch(lease -> lease.principal().equals(principal));
     }
 
     private Optional<Lease> renewedWithin(long ageNanos, Key key) {

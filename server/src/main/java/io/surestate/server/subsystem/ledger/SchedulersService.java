@@ -16,6 +16,7 @@ import io.surestate.api.v1.PlaceGangResponse;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.RenewLeaseRequest;
 import io.surestate.api.v1.RenewLeaseResponse;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.SchedulersGrpc;
 import io.surestate.api.v1.WatchTelemetryRequest;
 import io.surestate.api.v1.WatchTelemetryResponse;
@@ -120,6 +121,7 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
                     request,
                     Authorizer.tenant(request.getHeader().getTenant()),
                     Envelope.newBuilder()
+                            .setAnyOwner(identity.getRole() == Role.ROLE_ADMIN)
                             .setClaimTurns(ClaimTurns.newBuilder()
                                     .setScheduler(request.getScheduler())
                                     .addAllClaim(request.getClaimList())
@@ -127,7 +129,7 @@ final class SchedulersService extends SchedulersGrpc.SchedulersImplBase {
                                     .setAllTenants(identity.getTenant().isEmpty())),
                     view -> leases.refusal(identity, request.getScheduler(), request.getHolder()),
                     done -> {
-                        orphans.claimed(request.getScheduler(), identity.getTenant());
+                        orphans.claimed(request.getScheduler(), identity.getTenant(), identity.getPrincipal());
                         return ClaimTurnsResponse.newBuilder()
                                 .setRevision(done.revision())
                                 .build();

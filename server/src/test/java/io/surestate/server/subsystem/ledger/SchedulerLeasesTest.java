@@ -11,6 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class SchedulerLeasesTest {
     private static final long LEASE = LedgerLimits.SCHEDULER_LEASE_MILLIS;
+    private static final Identity STRANGER =
+            Identity.newBuilder().setPrincipal("stranger").build();
+    private static final RenewLeaseRequest ACTIVE_COPY_A = RenewLeaseRequest.newBuilder()
+            .setScheduler("mine")
+            .setHolder("a")
+            .setActive(true)
+            .build();
 
     private long millis;
     private final SchedulerLeases leases = new SchedulerLeases(() -> TimeUnit.MILLISECONDS.toNanos(millis));
@@ -51,16 +58,41 @@ class SchedulerLeasesTest {
     @Test
     void claimsLastUntilAnotherCopyHasHadTimeToTakeOver() {
         leases.begin(1);
-        assertThat(leases.serves("mine", "physics")).as("under a new leader").isTrue();
+        assertThat(leases.serves("mine", "physics", "of-physics"))
+                .as("under a new leader")
+                .isTrue();
         millis += 2 * LEASE;
         assertThat(renew("physics", "mine", "a", false)).isTrue();
-        assertThat(leases.serves("mine", "biology")).isFalse();
+        assertThat(leases.serves("mine", "biology", "of-physics")).isFalse();
 
         millis += LEASE + 1_000;
         renew("", "other", "b", false);
-        assertThat(leases.serves("mine", "physics")).isTrue();
+        assertThat(leases.serves("mine", "physics", "of-physics")).isTrue();
         millis += 1_000;
-        assertThat(leases.serves("mine", "physics")).isFalse();
+        assertThat(leases.serves("mine", "physics", "of-physics")).isFalse();
+    }
+
+    @Test
+    void anotherPrincipalCannotPassForTheCopyThatHasTheLease() {
+        leases.begin(1);
+        assertThat(renew("a", true)).isTrue();
+
+        assertThat(leases.renew(STRANGER, ACTIVE_COPY_A).getGranted()).isFalse();
+        assertThat(leases.refusal(STRANGER, "mine", "a")).isPresent();
+    }
+
+    @Test
+    void claimsEndWhenTheCopyOfAnotherPrincipalTakesOver() {
+        leases.begin(1);
+        millis += 2 * LEASE;
+        renew("b", true);
+        millis += LEASE;
+        assertThat(leases.serves("mine", "physics", "of-")).isTrue();
+
+        leases.renew(STRANGER, ACTIVE_COPY_A);
+
+        assertThat(leases.serves("mine", "physics", "of-")).isFalse();
+        assertThat(leases.serves("mine", "physics", "stranger")).isTrue();
     }
 
     @Test
