@@ -162,6 +162,20 @@ class ConsoleOperationsTest {
     }
 
     @Test
+    void aNominatedJobIsInTheQueueWithItsReason() {
+        api.post("/v1/jobs", """
+                {'name': 'crashing', 'command': ['train'], 'savesState': {}, 'env': {'FAKE_RUN_MILLIS': '1', 'FAKE_EXIT_CODE': '1'},
+                 'retry': {'maxAttempts': 100, 'backoff': '10s', 'backoffMax': '10s'}}""").json(201);
+        try {
+            browser.follow("Queue");
+            browser.awaitText("main", "2 jobs", "crashing", "the end of its backoff; it keeps its nodes");
+        } finally {
+            api.post("/v1/jobs/crashing:cancel", "{}").json(200);
+            awaitValue("/v1/jobs/crashing", "/status/phase", "CANCELLED");
+        }
+    }
+
+    @Test
     void aJobThatNoRegionTakesIsInTheQueueWithItsReason() {
         api.post("/v1/resources:apply", "{'resources': [{'region': {'name': 'east', 'local': true}}]}")
                 .json(200);

@@ -40,7 +40,7 @@ export function queueView({ store, signal }) {
   poll(() => queueInterval(queue), signal, errors, async () => {
     queue = await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal);
     const jobs = entriesOf(queue);
-    const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
+    const waiting = queue.pendingJobs + (queue.pendingNominatedJobs ?? 0) + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);
     update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`,
       queue.forecastAge && `; as of ${queue.forecastAge} ago`);

@@ -24,8 +24,8 @@ export function reasonOf({ held, regions, status }, entry) {
   return entry?.reason ?? status.schedulerReason ?? status.reason;
 }
 
-/** The entries of the queue, and after them the jobs that wait for or in other regions. */
-export const entriesOf = ({ jobs, regionJobs = [] }) => [...jobs, ...regionJobs];
+/** The entries of the queue, and after them the nominated jobs and those that wait for or in other regions. */
+export const entriesOf = ({ jobs, nominatedJobs = [], regionJobs = [] }) => [...jobs, ...nominatedJobs, ...regionJobs];
 
 /** Shows the first clauses of a reason. The whole of it is the tooltip. */
 export const shortReason = (reason) => reason && h('span', { className: 'reason', title: printable(reason) }, headline(reason));
