@@ -76,7 +76,7 @@ final class SchedulingPass implements Capacity {
      * What a pass has done.
      *
      * @param endedEarly whether it may have left out some jobs, because its plan must be committed first
-     * @param waitingBorrower the borrower before which it has ended, if it has
+     * @param waitingBorrower the borrower that has yielded to the guarantees of other tenants, if one has
      */
     record Result(
             List<PlannedGang> planned,
@@ -84,7 +84,7 @@ final class SchedulingPass implements Capacity {
             boolean endedEarly,
             Optional<Job> waitingBorrower) {}
 
-    /** @param yields whether the pass ends before a borrower whose minimum run time could delay a guarantee */
+    /** @param yields whether a borrower whose minimum run time could delay a guarantee waits. Only such guarantees are served after it */
     SchedulingPass(PassParts parts, OpenNodes windows, NodeSignals signals, boolean yields) {
         this.yields = yields;
         this.parts = parts;
@@ -101,7 +101,7 @@ final class SchedulingPass implements Capacity {
         parts.budget().beginPass(tracker.nodes().size(), parts.pending().classesCreated());
         parts.heads().beginPass();
         parts.pending().queue().pass(now, this, shares);
-        return new Result(planned, reservations, full, waitingBorrower);
+        return new Result(planned, reservations, full || waitingBorrower.isPresent(), waitingBorrower);
     }
 
     @Override
@@ -133,9 +133,16 @@ final class SchedulingPass implements Capacity {
             return JobRange.NONE;
         }
         RequestClass requests = limited.requests();
-        return !backfills && reservations.isClosed(requests)
+        return (!backfills && reservations.isClosed(requests)) || followsWaitingBorrower(requests)
                 ? JobRange.ALL
                 : blocked.skipped(limited, backfills || !reservations.mayReserve(requests));
+    }
+
+    private boolean followsWaitingBorrower(RequestClass requests) {
+        return waitingBorrower
+                .filter(borrower -> borrower.getTenant().equals(requests.tenant())
+                        || !new GuaranteedQuota(tracker, quota).hasRoomToStart(requests))
+                .isPresent();
     }
 
     @Override
@@ -146,7 +153,7 @@ final class SchedulingPass implements Capacity {
 
     /** Tries the job with its time limit, and then with the lower ones that it accepts. */
     private boolean tryLimits(PendingJobs.Entry entry, QueuedJob job) {
-        if (isPassedOver(entry)) {
+        if (isPassedOver(entry) || followsWaitingBorrower(entry.requests())) {
             return false;
         }
         if (tryPlace(entry, job)) {
@@ -209,14 +216,12 @@ final class SchedulingPass implements Capacity {
             parts.budget().skipped();
         }
         found = !full && withinBudget ? search.search(entry, job) : Optional.empty();
-        if (found.isPresent() && yields && isProtectedBorrower(entry)) {
-            waitingBorrower = Optional.of(entry.job());
-            full = true;
+        boolean waits = found.isPresent() && yields && isProtectedBorrower(entry);
+        if (waits) {
+            waitingBorrower = waitingBorrower.or(() -> Optional.of(entry.job()));
         }
         if (found.isPresent()
-                && (waitingBorrower.isPresent()
-                        || !isCurrent(entry.job())
-                        || parts.missedTurns().holdsBack(entry.job()))) {
+                && (waits || !isCurrent(entry.job()) || parts.missedTurns().holdsBack(entry.job()))) {
             parts.scheduler().undo();
             found = Optional.empty();
         }
@@ -277,7 +282,7 @@ final class SchedulingPass implements Capacity {
     }
 
     private Optional<Reservation> reserve(PendingJobs.Entry entry, QueuedJob job, boolean tentative) {
-        if (isPassedOver(entry) || !reservations.mayReserve(entry.requests())) {
+        if (isPassedOver(entry) || waitingBorrower.isPresent() || !reservations.mayReserve(entry.requests())) {
             return Optional.empty();
         }
         Optional<TenantUsage.Violation> exceeded = entry.limited().violation();

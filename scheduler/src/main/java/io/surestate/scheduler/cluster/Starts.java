@@ -44,7 +44,7 @@ final class Starts {
     private Optional<WaitRecords.Searches> searches = Optional.empty();
     private long passes;
 
-    /** @param waitingBorrower the borrower before which the pass has ended, if it has */
+    /** @param waitingBorrower the borrower that has yielded to the guarantees of other tenants, if one has */
     record Result(List<GangPlacement> gangs, Optional<Job> waitingBorrower) {}
 
     /** @param reorders whether passes also run while nothing changes, which an estimate does without */
@@ -68,7 +68,7 @@ final class Starts {
     /**
      * Runs a pass.
      *
-     * @param yields whether it ends before a borrower with a minimum run time, whose nodes no guarantee could reclaim at once
+     * @param yields whether a borrower with a minimum run time waits, whose nodes no guarantee could reclaim at once
      */
     Result pass(long now, NodeSignals signals, boolean yields) {
         List<OpenNodes.Kept> before = openNodes(now).kept();

@@ -103,6 +103,18 @@ class DataSetLocalityTest extends RackFixture {
     }
 
     @Test
+    void aJobThatPassesABorrowerWithAMinimumRunTimeGoesToItsCopy() {
+        racks("4");
+        cluster.minimumRunTime(TestCluster.HOUR);
+        guarantee("t", 20);
+        Job.Builder borrower = TestCluster.job("guest", "borrower", 4, 4, 0);
+        borrower.getSpecBuilder().setPriority(1);
+        cluster.submit(borrower);
+
+        assertThat(nodes(held(gang(1), "a2"))).containsExactly("a2");
+    }
+
+    @Test
     void aCopyIsWorthAFurtherSmallVictim() {
         racks("2");
         guarantee("owner", 4);
