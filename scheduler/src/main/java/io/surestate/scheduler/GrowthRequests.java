@@ -76,7 +76,8 @@ final class GrowthRequests {
                 indexes(members),
                 ofGang,
                 group.getTopology(),
-                spec.getTopology());
+                spec.getTopology(),
+                false);
     }
 
     /** Returns a request for the spares of each allocated slice, in the topology domain of its tasks. */
@@ -102,7 +103,8 @@ final class GrowthRequests {
                     indexes(tasks),
                     nodes(List.copyOf(tasks.values())),
                     beside(group.getTopology()),
-                    beside(spec.getTopology())));
+                    beside(spec.getTopology()),
+                    true));
         });
         return requests;
     }

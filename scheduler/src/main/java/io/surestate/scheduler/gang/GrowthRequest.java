@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param gangNodes the nodes on which any part of the gang runs
  * @param topology the constraints on the group
  * @param gangTopology the constraints on all groups together
+ * @param spares whether the open indexes are those of spares
  */
 public record GrowthRequest(
         String name,
@@ -23,7 +24,8 @@ public record GrowthRequest(
         SortedMap<Integer, Integer> joined,
         NodeSet gangNodes,
         Topology topology,
-        Topology gangTopology) {
+        Topology gangTopology,
+        boolean spares) {
     public GrowthRequest {
         open = List.copyOf(open);
         joined = new TreeMap<>(joined);
@@ -38,6 +40,7 @@ public record GrowthRequest(
         }
         return count == open.size()
                 ? this
-                : new GrowthRequest(name, shape, open.subList(0, count), joined, gangNodes, topology, gangTopology);
+                : new GrowthRequest(
+                        name, shape, open.subList(0, count), joined, gangNodes, topology, gangTopology, spares);
     }
 }

@@ -105,13 +105,22 @@ public final class GrowthSearch {
                 NodeSet beside = fabric.hasChoice()
                         ? fabric.around(Fabric.LEAF, neighbors).filter(scope::contains)
                         : NodeSet.NONE;
-                List<ScoredPlacement> placements = domains.near(beside, to - from, neighbors);
+                List<ScoredPlacement> placements = near(request, domains, beside, to - from, neighbors);
                 assign(request, open.subList(from, to), placements, tasks);
                 rest.addAll(open.subList(from + placements.size(), to));
                 from = to;
             }
         }
-        assign(request, rest, domains.near(scope, rest.size(), request.gangNodes()), tasks);
+        assign(request, rest, near(request, domains, scope, rest.size(), request.gangNodes()), tasks);
+    }
+
+    /** Tasks first fill the gang's own nodes. A spare there would be lost with its tasks. */
+    private static List<ScoredPlacement> near(
+            GrowthRequest request, DomainFiller domains, NodeSet scope, int tasks, NodeSet close) {
+        List<ScoredPlacement> placements = new ArrayList<>(
+                request.spares() ? List.of() : domains.nodes().takeInUse(scope, request.gangNodes(), tasks));
+        placements.addAll(domains.near(scope, tasks - placements.size(), close));
+        return placements;
     }
 
     /** Fills the domains with the fewest tasks of the group first, up to the maximum per domain. */

@@ -119,6 +119,16 @@ final class NodeFiller {
         return placements;
     }
 
+    /** Places up to this many tasks with devices on those nodes of their gang that are under no more pressure than any other. */
+    List<ScoredPlacement> takeInUse(NodeSet scope, NodeSet ofGang, int tasks) {
+        NodeSet own = ofGang.filter(scope::contains);
+        if (shape.deviceCount() == 0 || isLimited() || own.size() == 0) {
+            return List.of();
+        }
+        int best = scope.stream().map(node -> capacity.rank(node, shape)).min().orElseThrow();
+        return take(own.filter(node -> capacity.rank(node, shape) == best), tasks);
+    }
+
     /** Places up to this many tasks, and lets the caller name another node in place of each that the policy prefers. */
     List<ScoredPlacement> take(NodeSet scope, int tasks, IntUnaryOperator instead) {
         if (isLimited()) {

@@ -13,6 +13,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.ResizeJob;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -230,6 +232,26 @@ class CloseGpusTest {
         occupy("b", 3);
         cluster.run(job("t", "ranks", 4, 1, 0));
         assertThat(cluster.nodesOf("ranks")).containsOnly("c");
+    }
+
+    @Example
+    void aGangGrowsOnItsOwnNodeBeforeATighterOne() {
+        node("a", "NVIDIA", 8, "");
+        Job.Builder ranks = job("t", "ranks", 4, 1, 0);
+        group(ranks).setMinCount(1).setTargetCount(2);
+        cluster.run(ranks);
+        node("b", "NVIDIA", 4, "");
+        occupy("b", 2);
+
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setResizeJob(ResizeJob.newBuilder()
+                        .setTenant("t")
+                        .setJob("ranks")
+                        .setGroup("g")
+                        .setCount(4)));
+        cluster.pass(MINUTE);
+
+        assertThat(cluster.nodesOf("ranks")).hasSize(4).containsOnly("a");
     }
 
     @Example

@@ -221,7 +221,8 @@ class DomainChooserTest {
                                 joined,
                                 TaskPlacement.nodes(tasks),
                                 topology,
-                                ANYWHERE),
+                                ANYWHERE,
+                                false),
                         NodeSet.range(0, racks.free.length)));
         racks.assertFewest(
                 tasks, all, racks.holding(all, slice, room(gpus, perNode)).filter(set -> (set & own) == own));

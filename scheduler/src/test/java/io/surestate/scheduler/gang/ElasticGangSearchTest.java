@@ -40,7 +40,8 @@ class ElasticGangSearchTest {
     private static List<String> grow(Site site, List<Integer> open, Map<Integer, Integer> joined, Topology topology) {
         NodeSet nodes =
                 NodeSet.of(joined.values().stream().mapToInt(Integer::intValue).toArray());
-        GrowthRequest ask = new GrowthRequest("w", WHOLE_NODE, open, new TreeMap<>(joined), nodes, topology, ANYWHERE);
+        GrowthRequest ask =
+                new GrowthRequest("w", WHOLE_NODE, open, new TreeMap<>(joined), nodes, topology, ANYWHERE, false);
         return new GrowthSearch(site.capacity, site.placer, site.fabric)
                 .place(ask, NodeSet.range(0, site.capacity.size())).stream()
                         .map(task -> task.index() + "@"
