@@ -9,6 +9,7 @@ import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,13 @@ final class GrowthDelays {
         boolean delayed;
     }
 
-    /** Takes a plan's evictions, before it is committed. */
+    /** Takes a plan's evictions, before it is committed. A gang that gives up a nomination loses no work. */
     void preempting(ClusterState state, List<GangPlacement> gangs, ClusterTime now) {
         gangs.stream()
                 .flatMap(gang -> gang.getEvictionsList().stream())
                 .map(Eviction::getAllocation)
                 .flatMap(victim -> state.allocation(victim.getNode(), victim.getId()).stream())
+                .filter(victim -> !AllocationStates.isNomination(victim))
                 .flatMap(victim -> Stream.ofNullable(byJob.get(victim.getTask().getJobUid())))
                 .forEach(history -> {
                     history.preempted = true;

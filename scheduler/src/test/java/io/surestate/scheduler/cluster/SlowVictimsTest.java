@@ -101,6 +101,25 @@ class SlowVictimsTest {
     }
 
     @Test
+    void turningToAnotherVictimDoesNotDelayLaterGrowth() {
+        borrowers(2);
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(devices("gpu", 4)))
+                .nodes(1, "first", 4);
+        Job.Builder elastic = job("owner", "claimant", 4, 4, 0);
+        elastic.getSpecBuilder().setResizeTimeMillis(HOUR).getGroupsBuilder(0).setMinCount(1);
+        cluster.run(elastic);
+        cluster.nodes(1, "second", 4).pass(SECOND);
+        cluster.hang("b1");
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(devices("gpu", 12)))
+                .pass(2 * MINUTE);
+        assertThat(victims()).containsExactly("b1", "b0");
+
+        cluster.nodes(2, "last", 4).pass(SECOND);
+
+        assertThat(cluster.nodesOf("claimant")).hasSize(4);
+    }
+
+    @Test
     void aClaimantWithoutOtherVictimsKeepsItsNomination() {
         borrowers(1);
         cluster.hang("b0");
