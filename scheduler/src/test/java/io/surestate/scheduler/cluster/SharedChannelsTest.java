@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs name an IMEX channel. Each node has 8 GPUs, and the fixture fails if the ledger refuses a plan. */
 class SharedChannelsTest {
@@ -58,6 +60,27 @@ class SharedChannelsTest {
                         + one.getImexChannel().getNumber())
                 .distinct()
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClaimantThatHasTheLastChannelLeavesItsSlowVictim(boolean nodeComesFree) {
+        nodes("a", 4, "a1", "a2");
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(TestCluster.devices("gpu", 8)));
+        cluster.run(job("guest", "quick", 1, 8, 0));
+        cluster.pass(TestCluster.MINUTE);
+        cluster.run(job("guest", "slow", 1, 8, 0));
+        cluster.hang("slow");
+        cluster.run(job("owner", "claimant", 1, 8, 0));
+        cluster.pass(1_000);
+        assertThat(cluster.preemptions).containsExactly(List.of("claimant", "slow"));
+
+        if (nodeComesFree) {
+            nodes("a", 4, "a3");
+        }
+        cluster.pass(2 * TestCluster.MINUTE);
+
+        assertThat(cluster.nodesOf("claimant")).containsExactly(nodeComesFree ? "a3" : "a1");
     }
 
     @Test

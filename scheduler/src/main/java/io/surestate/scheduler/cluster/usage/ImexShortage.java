@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /** Finds the nodes on which the ledger would refuse a job for want of an IMEX channel. Not thread-safe. */
 public final class ImexShortage {
@@ -53,15 +54,40 @@ public final class ImexShortage {
     }
 
     /**
-     * Returns the filter for a job that has no allocations, or empty if no node is short of channels or the job needs
-     * none.
+     * Returns the filter for a job that does not run, or empty if no node is short of channels or the job needs none.
      */
     public Optional<ImexFilter> filterFor(ClusterState state, Job job) {
         if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(state, job.getSpec())) {
             return Optional.empty();
         }
-        Optional<ImexFilter> filter = filter(state);
-        return NamedChannels.isMember(job) ? filter.flatMap(all -> forMember(state, job, all)) : filter;
+        return filter(state)
+                .flatMap(all -> NamedChannels.isMember(job) ? forMember(state, job, all) : forOwner(state, job, all));
+    }
+
+    /** A nominated job takes its channel along to other nodes. */
+    private static Optional<ImexFilter> forOwner(ClusterState state, Job job, ImexFilter all) {
+        if (state.nominatedFor(job.getUid()).isEmpty()) {
+            return Optional.of(all);
+        }
+        Map<String, OptionalInt> own = new TreeMap<>();
+        return without(
+                all,
+                (node, domain) ->
+                        own.computeIfAbsent(domain, first -> ImexChannels.heldBy(state, job.getUid(), first)).stream()
+                                .anyMatch(number -> ImexChannels.offers(
+                                        state.node(node)
+                                                .orElseThrow()
+                                                .node()
+                                                .getSpec()
+                                                .getImexChannels(),
+                                        number)));
+    }
+
+    /** @param served tells by its name and domain whether a node has a channel for the job after all */
+    private static Optional<ImexFilter> without(ImexFilter all, BiPredicate<String, String> served) {
+        SortedMap<String, String> domains = new TreeMap<>(all.domains());
+        domains.entrySet().removeIf(node -> served.test(node.getKey(), node.getValue()));
+        return domains.isEmpty() ? Optional.empty() : Optional.of(new ImexFilter(domains));
     }
 
     /** Returns whether any node is short of channels. */
@@ -80,9 +106,7 @@ public final class ImexShortage {
         }
         Set<String> lacking = new TreeSet<>(all.domains().values());
         lacking.removeIf(domain -> NamedChannels.number(state, job, domain).isPresent());
-        SortedMap<String, String> domains = new TreeMap<>(all.domains());
-        domains.values().retainAll(lacking);
-        return domains.isEmpty() ? Optional.empty() : Optional.of(new ImexFilter(domains));
+        return without(all, (_, domain) -> !lacking.contains(domain));
     }
 
     /** Returns the scope without the nodes that are short of channels. */

@@ -32,7 +32,8 @@ import java.util.Optional;
 record Controllers(Driver driver) {
     void stopTasks() {
         for (JobEntry entry : driver.state().jobs()) {
-            if (entry.count(TaskState.TASK_STATE_STOPPING) > 0) {
+            if (entry.count(TaskState.TASK_STATE_STOPPING) > 0
+                    && !driver.hanging.contains(entry.job().getUid())) {
                 driver.cluster.stop(entry.job().getUid());
             }
         }

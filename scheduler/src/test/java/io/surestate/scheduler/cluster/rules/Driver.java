@@ -11,8 +11,10 @@ import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,6 +35,9 @@ final class Driver {
 
     /** Holds each plan with its time. */
     final List<Map.Entry<Long, Plan>> plans = new ArrayList<>();
+
+    /** Holds the uids of the jobs whose tasks never stop. */
+    final Set<String> hanging = new TreeSet<>();
 
     private final Controllers controllers = new Controllers(this);
     private final Observer observer;

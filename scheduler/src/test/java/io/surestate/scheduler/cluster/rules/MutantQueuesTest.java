@@ -3,9 +3,11 @@ package io.surestate.scheduler.cluster.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Tenant;
+import io.surestate.statemachine.state.value.AllocationStates;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -79,6 +81,20 @@ class MutantQueuesTest {
                         Check.NO_START_CAN_RECLAIM_AT_REST,
                         1_000_002,
                         Defects.seeingTenants(Tenant.Builder::clearGuaranteed)),
+                new Mutant(
+                        "no stop is ever overdue",
+                        Check.NO_PLAN_COUNTS_ON_OVERDUE_STOP,
+                        1_000_003,
+                        Defects.seeingAllocations(one -> one.getState() == AllocationState.ALLOCATION_STATE_RELEASING
+                                ? one.setChangedClusterMillis(Long.MAX_VALUE / 4)
+                                : one)),
+                new Mutant(
+                        "a claimant waits for its victim for ever",
+                        Check.CLAIMANTS_TURN_TO_OTHER_VICTIMS,
+                        1_000_003,
+                        Defects.seeingAllocations(one -> AllocationStates.isNomination(one.build())
+                                ? one.setCreatedMillis(Long.MAX_VALUE / 4)
+                                : one)),
                 new Mutant(
                         "every tenant preempts by priority",
                         Check.VICTIMS_ARE_NOT_PROTECTED,
