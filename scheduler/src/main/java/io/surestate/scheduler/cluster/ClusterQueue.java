@@ -197,7 +197,7 @@ public final class ClusterQueue {
         now = new ClusterTime(clusterMillis);
         if (!state.equals(tracker.state())) {
             pending.follow(state, now);
-            tracker.past().follow(state, tracker.nodes(), timestamp());
+
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (options.learns()) {
                 preallocator.followTenants();

@@ -65,16 +65,7 @@ final class Nominations {
                 && state.anyNominatedNode(
                         uid,
                         member.getNode(),
-                        name -> isOccupied(state.node(name).orElseThrow(), uid));
-    }
-
-    private static boolean isOccupied(NodeEntry node, String uid) {
-        return !node.unoccupied()
-                .covers(node.allocations().stream()
-                        .filter(one -> AllocationStates.isNomination(one)
-                                && one.getTask().getJobUid().equals(uid))
-                        .map(one -> Amounts.of(one.getClaim()))
-                        .reduce(Amounts.NOTHING, Amounts::plus));
+                        name -> state.node(name).orElseThrow().isOccupiedFor(uid));
     }
 
     /** A node that shrank keeps the nominations that still fit, oldest first. */

@@ -129,6 +129,16 @@ public final class NodeEntry {
         return capacity.leftAfter(tally.occupied()).withoutDevices(quarantine);
     }
 
+    /** Returns whether the nominations of this job here need more than is unoccupied. */
+    public boolean isOccupiedFor(String jobUid) {
+        return !unoccupied()
+                .covers(allocations().stream()
+                        .filter(one -> AllocationStates.isNomination(one)
+                                && one.getTask().getJobUid().equals(jobUid))
+                        .map(one -> Amounts.of(one.getClaim()))
+                        .reduce(Amounts.NOTHING, Amounts::plus));
+    }
+
     /** The capacity left for a live allocation after all others. */
     public Amounts capacityFor(Allocation allocation) {
         return capacity.leftAfter(tally.occupied().minus(Amounts.of(allocation.getClaim())));

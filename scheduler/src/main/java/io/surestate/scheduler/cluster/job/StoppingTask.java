@@ -10,14 +10,13 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.value.Amounts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,8 +29,12 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
     /** A task and its epilog get this long beyond the grace periods, as by Slurm's {@code UnkillableStepTimeout}. */
     public static final long OVERDUE_MILLIS = 60_000;
 
-    /** Returns those among these allocations. */
-    public static List<StoppingTask> among(ClusterState state, Stream<Allocation> allocations) {
+    /** Returns all of the cluster. */
+    public static List<StoppingTask> all(ClusterState state) {
+        return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream()));
+    }
+
+    private static List<StoppingTask> among(ClusterState state, Stream<Allocation> allocations) {
         return allocations
                 .filter(one -> one.hasTask() && one.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
                 .map(one -> {
@@ -50,7 +53,7 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
 
     /** Returns those that are overdue at this time. */
     public static List<StoppingTask> overdue(ClusterState state, ClusterTime now) {
-        return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream())).stream()
+        return all(state).stream()
                 .filter(task -> !task.overdueAt().isAfter(now))
                 .toList();
     }
@@ -58,12 +61,12 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
     /** Returns those for which the nominations of a job wait, the last one first. */
     public static List<StoppingTask> awaitedBy(ClusterState state, String uid) {
         List<Allocation> nominations = state.nominatedFor(uid);
-        Map<String, List<Allocation>> byNode = new TreeMap<>();
-        nominations.forEach(one -> byNode.computeIfAbsent(one.getNode(), first -> new ArrayList<>())
-                .add(one));
         List<StoppingTask> awaited = new ArrayList<>();
-        byNode.forEach(
-                (node, own) -> awaited.addAll(awaitedOn(state, state.node(node).orElseThrow(), own)));
+        nominations.stream()
+                .collect(Collectors.groupingBy(Allocation::getNode, TreeMap::new, Collectors.toList()))
+                .forEach((name, own) -> state.node(name)
+                        .filter(node -> node.isOccupiedFor(uid))
+                        .ifPresent(node -> awaited.addAll(awaitedOn(state, node, own))));
         if (awaited.isEmpty() && nominations.stream().anyMatch(ConsumableTable::in)) {
             awaited.addAll(among(state, state.takersOfCluster().stream()));
         }
@@ -73,12 +76,7 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
 
     /** If devices are missing, it waits for those who have them. Any task may have the cores or the memory. */
     private static List<StoppingTask> awaitedOn(ClusterState state, NodeEntry node, List<Allocation> nominations) {
-        if (node.unoccupied()
-                .covers(nominations.stream()
-                        .map(one -> Amounts.of(one.getClaim()))
-                        .reduce(Amounts.NOTHING, Amounts::plus))) {
-            return List.of();
-        }
+
         List<Integer> wanted =
                 nominations.stream().flatMap(StoppingTask::devices).toList();
         List<StoppingTask> stopping = among(state, node.allocations().stream());

@@ -306,7 +306,8 @@ public final class PendingJobs {
         boolean sameRules = tracker.rules().holdIn(state)
                 && DomainWait.haveSameSettings(tracker.state().meta(), state.meta());
         FileSystems before = tracker.fileSystems();
-        tracker.follow(state, now.timestamp(state));
+        long timestamp = now.timestamp(state);
+        tracker.past().follow(state, tracker.follow(state, timestamp), timestamp);
         FileSystems files = tracker.fileSystems();
         if (!sameRules || !files.givesSameNeedsAs(before)) {
             byId.values().stream()

@@ -35,7 +35,7 @@ final class SlowVictims {
         if (state.counts().allocations() == tracker.counted().size()) {
             return List.of();
         }
-        return StoppingTask.among(state, tracker.nodes().stream().flatMap(node -> node.allocations().stream())).stream()
+        return StoppingTask.all(state).stream()
                 .filter(task -> hasCome(task.overdueAt().timestamp(state), now))
                 .map(task -> task.allocation().toBuilder()
                         .setState(AllocationState.ALLOCATION_STATE_BOUND)

@@ -9,12 +9,12 @@ import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.ChangeDetector.NodeChange;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ public final class LedgerUsage implements FairShare.Past {
     private DecayedUsage live = new DecayedUsage(1);
     private ClusterState state = ClusterState.empty();
     private QueueSettings settings = QueueSettings.getDefaultInstance();
-    private List<NodeEntry> nodes = List.of();
+
     private long followedMillis;
 
     private record Live(Claim claim, NodeSpec node, List<String> shares, long sinceMillis) {}
@@ -56,8 +56,9 @@ public final class LedgerUsage implements FairShare.Past {
         released.setHalfLife(live.halfLife());
     }
 
-    /** Advances to a state, with its nodes in their order, at a timestamp. */
-    public void follow(ClusterState next, List<NodeEntry> entries, long now) {
+    /** Advances to a state, with the nodes that have changed in it, at a timestamp. */
+    public void follow(ClusterState next, List<NodeChange> nodes, long now) {
+        ClusterState before = state;
         state = next;
         QueueSettings present = JobFacts.settings(next.meta());
         if (!present.equals(settings) || now < followedMillis) {
@@ -66,36 +67,25 @@ public final class LedgerUsage implements FairShare.Past {
             released.setHalfLife(present.getHalfLifeMillis());
             live = new DecayedUsage(present.getHalfLifeMillis());
             liveById.clear();
-            nodes.forEach(entry -> entry.allocations().forEach(allocation -> add(allocation, entry, now)));
+            before.nodes().forEach(entry -> entry.allocations().forEach(allocation -> add(allocation, entry, now)));
         }
         followedMillis = now;
-        followNodes(entries, now);
+        nodes.forEach(node -> node.before().ifPresent(entry -> releaseGone(entry, now)));
+        nodes.forEach(node -> node.after().ifPresent(entry -> addNew(entry, now)));
     }
 
-    private void followNodes(List<NodeEntry> entries, long now) {
-        List<NodeEntry> before = new ArrayList<>(nodes.subList(Math.min(nodes.size(), entries.size()), nodes.size()));
-        List<NodeEntry> after = new ArrayList<>();
-        for (int at = 0; at < entries.size(); at++) {
-            if (at >= nodes.size()) {
-                after.add(entries.get(at));
-            } else if (!nodes.get(at).equals(entries.get(at))) {
-                before.add(nodes.get(at));
-                after.add(entries.get(at));
-            }
-        }
-        nodes = entries;
-        for (NodeEntry entry : before) {
-            worth.count(entry.node().getSpec(), -1);
-            entry.allocations().stream()
-                    .filter(old -> state.allocation(old.getNode(), old.getId()).isEmpty())
-                    .forEach(old -> release(Objects.requireNonNull(liveById.remove(old.getId())), now));
-        }
-        for (NodeEntry entry : after) {
-            worth.count(entry.node().getSpec(), 1);
-            entry.allocations().stream()
-                    .filter(allocation -> !liveById.containsKey(allocation.getId()))
-                    .forEach(allocation -> add(allocation, entry, now));
-        }
+    private void releaseGone(NodeEntry entry, long now) {
+        worth.count(entry.node().getSpec(), -1);
+        entry.allocations().stream()
+                .filter(old -> state.allocation(old.getNode(), old.getId()).isEmpty())
+                .forEach(old -> release(Objects.requireNonNull(liveById.remove(old.getId())), now));
+    }
+
+    private void addNew(NodeEntry entry, long now) {
+        worth.count(entry.node().getSpec(), 1);
+        entry.allocations().stream()
+                .filter(allocation -> !liveById.containsKey(allocation.getId()))
+                .forEach(allocation -> add(allocation, entry, now));
     }
 
     private void add(Allocation allocation, NodeEntry entry, long now) {

@@ -182,7 +182,8 @@ public final class UsageTracker {
         return new FairShare(usage.overlay(), past, capacity, now);
     }
 
-    public void follow(ClusterState next, long now) {
+    /** Advances to a state, and returns the nodes that have changed. */
+    public List<NodeChange> follow(ClusterState next, long now) {
         ClusterMeta meta = next.meta();
         List<NodeChange> changedNodes = next.sharesNodesWith(state) ? List.of() : followNodes(next);
         Set<Change> changes = ChangeDetector.between(state, next, changedNodes);
@@ -203,6 +204,7 @@ public final class UsageTracker {
             changedNodes.forEach(node -> recount(node, now));
         }
         state = next;
+        return changedNodes;
     }
 
     /** Takes the nodes of a state, and returns those that have changed. */
