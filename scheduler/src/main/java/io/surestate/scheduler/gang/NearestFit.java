@@ -59,9 +59,10 @@ final class NearestFit {
         for (int at = 0; at < nodes.size(); at++) {
             NodeRow row = capacity.node(nodes.get(at));
             if (row.hasAnything() && allow(fixed, row) && (shape.devices().isEmpty() || row.deviceCount() > 0)) {
-                there.add(row);
                 if (couldHold(row, shape)) {
                     able.add(row);
+                } else if (hasVendors(row, shape)) {
+                    there.add(row);
                 }
             }
         }
@@ -108,6 +109,17 @@ final class NearestFit {
             }
         }
         return shape.devices().size() < 2 || accepted(row, shape.devices()) >= shape.deviceCount();
+    }
+
+    /** No number of further devices helps on a node of another vendor. */
+    private static boolean hasVendors(NodeRow row, Shape shape) {
+        for (DeviceRequirement request : shape.devices()) {
+            if (!request.vendor().isEmpty()
+                    && row.deviceClasses().stream().map(DeviceClass::vendor).noneMatch(request.vendor()::equals)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Counts the devices that any of the requests accepts. */

@@ -105,6 +105,18 @@ class CloseGpusTest {
     }
 
     @Example
+    void theAdviceForAVendorNamesNoNodeOfAnother() {
+        oneOfEachVendor();
+        node("other", "Other", 2, "");
+        Job.Builder wide = job("t", "wide", 2, 4, 0);
+        group(wide).addNodeSelector("name!=other");
+        cluster.run(wide);
+        assertThat(cluster.reason("wide"))
+                .contains("with AMD, group g: 1 of 2 tasks fit; the next would start with 4 devices more on amd;")
+                .endsWith("with Other, group g: 0 of 2 tasks fit; no further node that it may use is ready");
+    }
+
+    @Example
     void aJobCanAllowSeveralVendors() {
         oneOfEachVendor();
         Job.Builder mixed = job("t", "mixed", 2, 4, 0);
