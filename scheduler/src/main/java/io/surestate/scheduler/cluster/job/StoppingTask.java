@@ -34,7 +34,8 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
         return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream()));
     }
 
-    private static List<StoppingTask> among(ClusterState state, Stream<Allocation> allocations) {
+    /** Returns those among these allocations. */
+    public static List<StoppingTask> among(ClusterState state, Stream<Allocation> allocations) {
         return allocations
                 .filter(one -> one.hasTask() && one.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
                 .map(one -> {
