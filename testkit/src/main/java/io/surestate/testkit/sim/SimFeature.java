@@ -57,5 +57,7 @@ public enum SimFeature {
     /** Some jobs have one name in Slurm's commands, and the dependency {@code singleton}. */
     SINGLETONS,
     /** Some jobs of one task write their checkpoints to their node's own disk. */
-    LOCAL_CHECKPOINTS
+    LOCAL_CHECKPOINTS,
+    /** Borrowers of {@link #GUARANTEES} fill the nodes for long, and the epilogs of some hang. Under {@link #POWER_BUDGET} none does. */
+    SLOW_VICTIMS
 }

@@ -14,11 +14,14 @@ import java.util.Map;
 final class SimHooks implements TaskStage {
     static final String HOOK_MILLIS = "HOOK_MILLIS";
 
+    /** The epilog takes this much longer than the prolog. */
+    static final String HANG_MILLIS = "HANG_MILLIS";
+
     /** When the present hook of each allocation ends. */
     private final Map<String, Long> prologs = new HashMap<>();
 
     private final Map<String, Long> epilogs = new HashMap<>();
-    private final Map<String, Long> lengths = new HashMap<>();
+    private final Map<String, Long> epilogLengths = new HashMap<>();
     private long nowMillis;
 
     @Override
@@ -39,14 +42,15 @@ final class SimHooks implements TaskStage {
     @Override
     public Preparation prepare(DesiredTask task) {
         String id = task.getAllocation().getId();
-        long millis = lengths.computeIfAbsent(id, first -> SimTaskScript.number(task, HOOK_MILLIS));
+        long millis = SimTaskScript.number(task, HOOK_MILLIS);
+        epilogLengths.put(id, millis + SimTaskScript.number(task, HANG_MILLIS));
         return hasEnded(prologs, id, millis) ? Preparation.READY : new Preparation.Waiting("the prolog");
     }
 
     @Override
     public Release release(KnownTask ended, Peers peers) {
         String id = ended.allocationId();
-        return hasEnded(epilogs, id, lengths.getOrDefault(id, 0L))
+        return hasEnded(epilogs, id, epilogLengths.getOrDefault(id, 0L))
                 ? Release.done(ended)
                 : new Release.Waiting("the epilog");
     }

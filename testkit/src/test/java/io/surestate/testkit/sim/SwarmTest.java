@@ -303,6 +303,20 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void claimantsOutlastVictimsThatHang() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, Integer.getInteger("slowVictimSeeds", 8))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .withElectionsOnly(10_000)
+                        .withoutSchedulers()
+                        .with(SimFeature.GUARANTEES, SimFeature.SLOW_VICTIMS, SimFeature.ELASTIC_GANGS))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen).contains("slow-victim", "elected");
+    }
+
+    @Test
+    @Tag("simulation")
     void noDeviceIsUnderTwoLiveLeases() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, Integer.getInteger("leaseSeeds", 8))
