@@ -158,6 +158,21 @@ class SlowVictimsTest {
     }
 
     @Test
+    void aStopThatIsOverdueDoesNotHideAMinimumRunTime() {
+        cluster.minimumRunTime(HOUR);
+        borrowers(2);
+        cluster.hang("b0");
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder().setTenant("guest").setJob("b0")));
+        cluster.pass(2 * MINUTE);
+        cluster.run(job("owner", "claimant", 1, 4, 0));
+
+        assertThat(Explainer.explain(cluster.snapshot("claimant"), cluster.live("claimant"))
+                        .getReason())
+                .contains("it cannot preempt until 2027-01-15T09:00:01Z");
+    }
+
+    @Test
     void theExplanationNamesTheVictimAndItsNode() {
         borrowers(1);
         cluster.hang("b0");
