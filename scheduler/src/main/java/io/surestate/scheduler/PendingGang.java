@@ -119,12 +119,7 @@ public record PendingGang(
      * @param domains are those of its node, which a view does not list while it takes no work
      * @param vendors are those of its GPUs
      */
-    public record Joined(String group, int index, String node, List<Domain> domains, Set<String> vendors) {
-        /** Creates one whose node is in the view, and whose vendor is unknown. */
-        public Joined(String group, int index, String node) {
-            this(group, index, node, List.of(), Set.of());
-        }
-    }
+    public record Joined(String group, int index, String node, List<Domain> domains, Set<String> vendors) {}
 
     /** Returns the gang as it would be if it named no IMEX channel. */
     public PendingGang ignoringChannel() {

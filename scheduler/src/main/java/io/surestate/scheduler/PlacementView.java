@@ -44,19 +44,13 @@ public record PlacementView(
         nodes = List.copyOf(nodes);
     }
 
-    /** Creates a view in which no budget or fabric pool limits anything. */
-    public PlacementView(
-            long revision, List<NodeOffer> nodes, ClusterConsumables consumables, Reserved reserved, Rules rules) {
-        this(revision, nodes, consumables, reserved, rules, Optional.empty());
-    }
-
     public PlacementView withDomains(Optional<DomainOffers> offers) {
         return new PlacementView(revision, nodes, consumables, reserved, rules, offers);
     }
 
     /** Creates a view without a reservation or cluster-wide resources. */
     public PlacementView(long revision, List<NodeOffer> nodes) {
-        this(revision, nodes, ClusterConsumables.NONE, Reserved.NOTHING, Rules.STANDARD);
+        this(revision, nodes, ClusterConsumables.NONE, Reserved.NOTHING, Rules.STANDARD, Optional.empty());
     }
 
     /**

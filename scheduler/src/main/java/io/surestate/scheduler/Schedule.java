@@ -13,8 +13,6 @@ import java.util.Map;
  *     change that would help
  */
 public record Schedule(Plan plan, Map<String, String> reasons) {
-    /** This schedule has no placements and no reasons. */
-    public static final Schedule NOTHING = new Schedule(Plan.getDefaultInstance(), new LinkedHashMap<>());
 
     public Schedule {
         reasons = Collections.unmodifiableMap(new LinkedHashMap<>(reasons));

@@ -86,10 +86,6 @@ class DefaultSchedulerTest {
     void thePolicyLearnsOnlyFromGangsThatStayPlaced() {
         List<Long> learned = new ArrayList<>();
         Policy recording = new Policy() {
-            @Override
-            public String name() {
-                return "recording";
-            }
 
             @Override
             public double score(Shape shape, NodeRow node, DeviceChoice choice) {

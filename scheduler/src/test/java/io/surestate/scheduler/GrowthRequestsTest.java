@@ -13,6 +13,7 @@ import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.policy.Policies;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class GrowthRequestsTest {
     @Test
     void aSpareComesBackOnlyIntoTheDomainOfTheTasks() {
         Topology packed = Topology.newBuilder().setPack("rack").build();
-        List<Joined> tasks = List.of(new Joined("w", 0, "n3"), new Joined("w", 1, "n4"));
+        List<Joined> tasks = List.of(joined("w", 0, "n3"), joined("w", 1, "n4"));
         assertThat(places(packed, 2, tasks, 3, 4)).containsExactly("2@n5");
         assertThat(places(packed, 2, tasks, 3, 4, 5)).isEmpty();
     }
@@ -35,17 +36,17 @@ class GrowthRequestsTest {
         Topology pairs =
                 Topology.newBuilder().setSliceTasks(2).setSliceLevel("rack").build();
         List<Joined> gang = List.of(
-                new Joined("w", 0, "n0"),
-                new Joined("w", 1, "n1"),
-                new Joined("w", 2, "n3"),
-                new Joined("w", 3, "n4"),
-                new Joined("w", 4, "n2"));
+                joined("w", 0, "n0"),
+                joined("w", 1, "n1"),
+                joined("w", 2, "n3"),
+                joined("w", 3, "n4"),
+                joined("w", 4, "n2"));
         assertThat(places(pairs, 4, gang, 0, 1, 2, 3, 4)).containsExactly("5@n5");
     }
 
     @Test
     void withAllThatItWantsAGangAsksForNothing() {
-        List<Joined> gang = List.of(new Joined("w", 0, "n0"), new Joined("w", 1, "n1"));
+        List<Joined> gang = List.of(joined("w", 0, "n0"), joined("w", 1, "n1"));
         assertThat(places(Topology.getDefaultInstance(), 1, gang, 0, 1)).isEmpty();
     }
 
@@ -85,5 +86,9 @@ class GrowthRequestsTest {
                         .memory(1)
                         .core(0, full ? 0 : 1_000)
                         .build());
+    }
+
+    private static Joined joined(String group, int index, String node) {
+        return new Joined(group, index, node, List.of(), Set.of());
     }
 }

@@ -17,6 +17,7 @@ import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.rule.Rules;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ class StockTest {
                 1,
                 1,
                 gang("a", 2, 8).variants(),
-                List.of(new Joined("w", 0, "n0"), new Joined("w", 1, "n0")),
+                List.of(new Joined("w", 0, "n0", List.of(), Set.of()), new Joined("w", 1, "n0", List.of(), Set.of())),
                 true);
         Schedule schedule = scheduler.place(view(3, Reserved.NOTHING), List.of(more));
         assertThat(schedule.plan().getGangs(0).getPlacementsList())
@@ -113,7 +114,7 @@ class StockTest {
                 .setHeld(20 - free)
                 .setFree(free)
                 .build()));
-        return new PlacementView(1, nodes, consumables, kept, Rules.STANDARD);
+        return new PlacementView(1, nodes, consumables, kept, Rules.STANDARD, Optional.empty());
     }
 
     private static NodeOffer node(String name) {

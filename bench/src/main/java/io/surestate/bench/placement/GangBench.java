@@ -4,14 +4,15 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
-import io.surestate.scheduler.gang.GangResult;
 import io.surestate.scheduler.gang.GangSearch;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
@@ -83,6 +84,7 @@ public class GangBench {
     private Placer placer = new Placer(
             capacity, new Policies().named("bestfit").orElseThrow().create(capacity, new SplittableRandom(1)));
     private GangSearch search = new GangSearch(capacity, placer, Fabric.of(List.of()));
+    private NodeSet all = NodeSet.NONE;
     private List<TaskPlacement> placed = List.of();
 
     /** Fills supernodes unevenly, to 60% overall. */
@@ -119,6 +121,7 @@ public class GangBench {
         placer = new Placer(
                 capacity, new Policies().named("surestate").orElseThrow().create(capacity, new SplittableRandom(1)));
         search = new GangSearch(capacity, placer, Fabric.of(paths));
+        all = NodeSet.range(0, capacity.size());
     }
 
     /** Releases the gang and makes an unrelated change. */
@@ -145,10 +148,8 @@ public class GangBench {
                 List.of(new GroupRequest("w", WHOLE_NODE, GANG, topology.build())),
                 Topology.getDefaultInstance(),
                 Arrangement.NEAR);
-        if (search.place(request) instanceof GangResult.Placed found) {
-            placed = found.tasks();
-            return placed;
-        }
-        throw new IllegalStateException("the gang does not fit");
+        placed = search.find(request, all, ClusterConsumables.NONE)
+                .orElseThrow(() -> new IllegalStateException("the gang does not fit"));
+        return placed;
     }
 }

@@ -6,10 +6,8 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.StorageShare;
-import java.util.ArrayList;
-import java.util.List;
 
-/** Converts between fits, which address a row by position, and the claims of the API. Pure. */
+/** Converts fits, which address a row by position, to the claims of the API. Pure. */
 public final class Claims {
     private Claims() {}
 
@@ -39,34 +37,5 @@ public final class Claims {
             }
         }
         return claim.build();
-    }
-
-    /** Converts a claim to a fit. The claim must name only cores and devices that the node has. */
-    static Fit fit(NodeRow node, Claim claim) {
-        CoreShares shares = new CoreShares(
-                claim.getCoresList().stream().mapToInt(CoreShare::getCoreId).toArray(),
-                claim.getCoresList().stream().mapToInt(CoreShare::getMilli).toArray());
-        return new Fit(
-                shares,
-                claim.getMemoryBytes(),
-                claim.getDevicesList().stream()
-                        .mapToInt(device -> node.devices().position(device.getOrdinal()))
-                        .toArray(),
-                claim.getDevicesList().stream().mapToInt(DeviceShare::getMilli).toArray(),
-                namedOf(node.named(), claim));
-    }
-
-    private static List<ConsumableShare> namedOf(NodeConsumables named, Claim claim) {
-        List<ConsumableShare> shares = new ArrayList<>();
-        claim.getNicsList()
-                .forEach(nic -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.NIC, nic.getNic()), nic.getBitsPerSecond())));
-        claim.getStorageList()
-                .forEach(storage -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.STORAGE, storage.getStorage()), storage.getBytes())));
-        claim.getCountablesList()
-                .forEach(consumable -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.GENERIC, consumable.getName()), consumable.getAmount())));
-        return List.copyOf(shares);
     }
 }

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
  * The rows of the schedulable nodes, indexed in the order of their names. It is kept across scheduling passes, and logs
  * which nodes change so that rankings can catch up. Not thread-safe.
  *
- * <p>Adding or removing a node moves indices, which invalidates rankings and {@link NodeSet}s. A node that is only out
- * of use for a while should therefore be {@link #replace}d by an empty row of its name.
+ * <p>Adding a node moves indices, which invalidates rankings and {@link NodeSet}s. A node is therefore never
+ * removed: one that is out of use is {@link #replace}d by an empty row of its name.
  */
 public final class ClusterCapacity {
     /** The change log has this length. A reader that is further behind rescans all nodes. */
@@ -125,35 +125,6 @@ public final class ClusterCapacity {
         return NodeSet.of(Arrays.copyOf(found, count));
     }
 
-    private int search(String name) {
-        int low = 0;
-        int high = nodes.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int order = nodes.get(middle).name().compareTo(name);
-            if (order == 0) {
-                return middle;
-            }
-            if (order < 0) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return -low - 1;
-    }
-
-    /** Adds a node; the indices of those with greater names move. */
-    public void add(NodeRow row) {
-        int at = search(row.name());
-        if (at >= 0) {
-            throw new IllegalArgumentException(Names.message("node", row.name(), "a name that is not in use"));
-        }
-        nodes.add(-at - 1, row);
-        count(row, 1);
-        reindexed();
-    }
-
     /** Adds many nodes at once, with names that are not in use; indices move. */
     public void addAll(Collection<NodeRow> rows) {
         if (!rows.isEmpty()) {
@@ -173,12 +144,6 @@ public final class ClusterCapacity {
         vendors.count(before, -1);
         touch(at);
         return at;
-    }
-
-    /** Removes a node; the indices of those with greater names move. */
-    public void remove(String name) {
-        count(nodes.remove(existing(name)), -1);
-        reindexed();
     }
 
     private int existing(String name) {
@@ -223,7 +188,7 @@ public final class ClusterCapacity {
         return lastChanges[node];
     }
 
-    /** Returns how often nodes were added or removed, which moves indices. */
+    /** Returns how often nodes were added, which moves indices. */
     public long reindexCount() {
         return reindexCount;
     }

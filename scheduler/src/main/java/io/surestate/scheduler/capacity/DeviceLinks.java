@@ -102,8 +102,4 @@ final class DeviceLinks {
         }
         return sum;
     }
-
-    boolean same(DeviceLinks that) {
-        return Arrays.equals(bits, that.bits);
-    }
 }

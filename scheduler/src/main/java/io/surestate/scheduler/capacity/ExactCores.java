@@ -172,11 +172,6 @@ final class ExactCores implements Cores {
         return position;
     }
 
-    /** Returns the free thousandths of a core. */
-    int freeOf(int id) {
-        return free[position(id)];
-    }
-
     @Override
     public long fitKey() {
         return (freeMilli * (free.length + 1) + wholeFree) * (WHOLE_MILLI + 1) + partialMax;

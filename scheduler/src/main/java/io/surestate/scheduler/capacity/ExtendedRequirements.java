@@ -23,23 +23,13 @@ public record ExtendedRequirements(
         long deviceLinkBits,
         List<TaskFilter> filters) {
     /** This instance requires nothing. */
-    public static final ExtendedRequirements NONE = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0);
+    public static final ExtendedRequirements NONE =
+            new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0, List.of());
 
     public ExtendedRequirements {
         consumables = List.copyOf(consumables);
         ofCluster = List.copyOf(ofCluster);
         filters = List.copyOf(filters);
-    }
-
-    /** Creates requirements that put no filter on the node. */
-    public ExtendedRequirements(
-            long networkBits,
-            long storageBytes,
-            List<Countable> consumables,
-            List<Countable> ofCluster,
-            boolean numaAligned,
-            long deviceLinkBits) {
-        this(networkBits, storageBytes, consumables, ofCluster, numaAligned, deviceLinkBits, List.of());
     }
 
     /** Returns whether the task requests no consumable of the node. */

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /**
  * A sorted set of node indices of a {@link ClusterCapacity}, such as those of a topology domain. It is invalid once
- * nodes are added or removed. Immutable.
+ * nodes are added. Immutable.
  */
 public final class NodeSet {
     public static final NodeSet NONE = new NodeSet(new int[0]);

@@ -77,11 +77,6 @@ public final class Shape {
                 + 13 * pressureWeights.hashCode();
     }
 
-    /** Returns the shape of a job's task, without cluster-wide resources. */
-    public static Shape of(Resources requested) {
-        return of(requested, List.of(), ClusterConsumables.NONE);
-    }
-
     /** Returns the shape of a job's task, with its cluster-wide resources split off. */
     public static Shape of(Resources ofJob, List<TaskFilter> filters, ClusterConsumables consumables) {
         Resources requested = ExpansionMemory.asClaimed(ofJob);

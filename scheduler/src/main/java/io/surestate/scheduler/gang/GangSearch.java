@@ -19,7 +19,6 @@ public final class GangSearch {
     private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
-    private final NodeSet all;
     private final SearchParts parts;
 
     public GangSearch(ClusterCapacity capacity, Placer placer, Fabric fabric) {
@@ -27,27 +26,14 @@ public final class GangSearch {
         this.placer = placer;
         this.fabric = fabric;
         this.parts = new SearchParts(capacity, placer, fabric);
-        this.all = NodeSet.range(0, capacity.size());
-    }
-
-    /** Searches all nodes, without cluster-wide resources. */
-    public GangResult place(GangRequest gang) {
-        return place(gang, all, ClusterConsumables.NONE);
     }
 
     /**
-     * Takes resources for the whole gang, for the largest part that can start, or nothing.
+     * Takes resources for the whole gang, for the largest part that can start, or nothing. It spends no time on a {@link #reason}.
      *
      * @param scope the candidate nodes
      * @param consumables the available cluster-wide resources
      */
-    public GangResult place(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
-        return find(gang, scope, consumables)
-                .<GangResult>map(GangResult.Placed::new)
-                .orElseGet(() -> new GangResult.Waits(reason(gang, scope, consumables)));
-    }
-
-    /** Works like {@link #place}, but does not spend time on a reason. */
     public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         // On a full cluster, most searches end here.
         if (!placer.hasCandidates(gang.groups().get(0).shape(), scope)) {

@@ -17,11 +17,6 @@ public final class BestFitPolicy implements Policy {
     private static final int SCORE_MAX = 100;
 
     @Override
-    public String name() {
-        return "bestfit";
-    }
-
-    @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
         double cpuLeft = (node.cpuFreeMilli() - shape.cpuMilli()) / CPU_MILLI_SCALE;
         double devicesLeft = (node.devicesFreeMilli() - shape.deviceMilli()) / DEVICE_MILLI_SCALE;

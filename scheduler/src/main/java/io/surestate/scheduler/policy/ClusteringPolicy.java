@@ -13,11 +13,6 @@ public final class ClusteringPolicy implements Policy {
     private static final double CLASS_STEP = 100_000;
 
     @Override
-    public String name() {
-        return "gpu-clustering";
-    }
-
-    @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
         if (choice.size() == 0) {
             return 0;

@@ -12,11 +12,6 @@ public final class DotProductPolicy implements Policy {
     private static final int SCORE_MAX = 100;
 
     @Override
-    public String name() {
-        return "dotprod";
-    }
-
-    @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
         double cpu = (node.cpuFreeMilli() / BestFitPolicy.CPU_MILLI_SCALE)
                 * (shape.cpuMilli() / BestFitPolicy.CPU_MILLI_SCALE);

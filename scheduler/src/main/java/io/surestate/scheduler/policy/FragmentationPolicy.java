@@ -36,11 +36,6 @@ public final class FragmentationPolicy implements Policy {
     }
 
     @Override
-    public String name() {
-        return "fgd";
-    }
-
-    @Override
     public long trainingCount() {
         return trainingCount;
     }

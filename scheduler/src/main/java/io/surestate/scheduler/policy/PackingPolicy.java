@@ -11,11 +11,6 @@ public final class PackingPolicy implements Policy {
     private static final double USED_NODE = 100_000;
 
     @Override
-    public String name() {
-        return "gpu-packing";
-    }
-
-    @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
         if (choice.size() == 0) {
             return 0;

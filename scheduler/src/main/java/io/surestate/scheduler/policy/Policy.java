@@ -13,8 +13,6 @@ import io.surestate.scheduler.capacity.Shape;
  * {@link #cacheable}. Round the score if rounding errors could decide between equal nodes.
  */
 public interface Policy {
-    /** Returns the name that users write. */
-    String name();
 
     /** Returns a finite score, of which higher is better. */
     double score(Shape shape, NodeRow node, DeviceChoice choice);

@@ -54,11 +54,6 @@ final class PolicyPerPart implements Policy {
     }
 
     @Override
-    public String name() {
-        return untrained.policy.name();
-    }
-
-    @Override
     public long trainingCount() {
         return trainingCount;
     }

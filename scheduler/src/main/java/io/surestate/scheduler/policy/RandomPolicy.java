@@ -13,11 +13,6 @@ public final class RandomPolicy implements Policy {
         this.random = random;
     }
 
-    @Override
-    public String name() {
-        return "random";
-    }
-
     /**
      * The greatest of n draws, raised to the n-th power, is distributed like one draw. A node with many choices is
      * therefore no more likely than others.

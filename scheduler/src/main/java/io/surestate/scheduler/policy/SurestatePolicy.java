@@ -63,11 +63,6 @@ final class SurestatePolicy implements Policy {
     }
 
     @Override
-    public String name() {
-        return "surestate";
-    }
-
-    @Override
     public long trainingCount() {
         return trainingCount;
     }

@@ -71,11 +71,6 @@ public final class JobQueue {
         starvationLimit = limit;
     }
 
-    /** Returns whether a capacity for this queue should believe predicted run times. */
-    public boolean predictsEnds() {
-        return backfill.prediction() != Prediction.NONE;
-    }
-
     public int size() {
         return byId.size();
     }
@@ -83,10 +78,6 @@ public final class JobQueue {
     /** Counts the jobs that all passes have looked at. */
     public long offers() {
         return offers;
-    }
-
-    public boolean isEmpty() {
-        return byId.isEmpty();
     }
 
     /** Enqueues a job and predicts its run time. */

@@ -38,9 +38,6 @@ public final class TenantUsage {
      */
     public record Violation(
             String tenant, String resource, long max, long used, long requested, Optional<ClassLimit> limit) {
-        public Violation(String tenant, String resource, long max, long used, long requested) {
-            this(tenant, resource, max, used, requested, Optional.empty());
-        }
 
         /** Returns whose maximum it is, such as {@code tenant vision}. */
         public String holder() {

@@ -181,17 +181,7 @@ public final class FutureViews {
         return positions;
     }
 
-    /**
-     * Counts how many of these sets of allocations must end, in their order, before the free cores, memory and devices
-     * could hold the gang. With fewer, no search can succeed. It builds no row.
-     *
-     * @return one more than there are sets, if all of them do not suffice
-     */
-    public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends) {
-        return fewestEnds(gang, ends, positionsOf(any -> true));
-    }
-
-    /** Returns the positions of some nodes, for {@link #fewestEnds(PendingGang, List, BitSet)}. */
+    /** Returns the positions of some nodes, for {@link #fewestEnds}. */
     public BitSet positionsOf(Predicate<String> names) {
         BitSet some = new BitSet(nodes.length);
         for (int at = 0; at < nodes.length; at++) {
@@ -200,7 +190,13 @@ public final class FutureViews {
         return some;
     }
 
-    /** Counts the same for a gang that can use only the nodes at these positions. */
+    /**
+     * Counts how many of these sets of allocations must end, in their order, before the free cores, memory and devices could hold the
+     * gang. With fewer, no search can succeed. It builds no row.
+     *
+     * @param usable the positions of the nodes that the gang can use
+     * @return one more than there are sets, if all of them do not suffice
+     */
     public int fewestEnds(PendingGang gang, List<? extends Supplier<List<Allocation>>> ends, BitSet usable) {
         Sums sums = new Sums(gang, usable);
         for (int count = 0; count < ends.size(); count++) {

@@ -76,7 +76,7 @@ class CapacityPropertiesTest {
                     .isTrue();
         }
         assertThat(given).containsExactlyInAnyOrderElementsOf(requested);
-        assertThat(Claims.fit(row, Claims.of(row, fit)).deviceCount()).isEqualTo(fit.deviceCount());
+        assertThat(Claims.of(row, fit).getDevicesCount()).isEqualTo(fit.deviceCount());
     }
 
     @Property(tries = 300)

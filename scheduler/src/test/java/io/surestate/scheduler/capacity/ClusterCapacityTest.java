@@ -2,6 +2,7 @@ package io.surestate.scheduler.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
@@ -43,18 +44,17 @@ class ClusterCapacityTest {
         ClusterCapacity capacity = capacity("b", "c", "a");
         assertThat(capacity.node(0).name()).isEqualTo("a");
         assertThat(capacity.indexOf("c")).hasValue(2);
-        capacity.remove("b");
-        assertThat(capacity.indexOf("c")).hasValue(1);
-        capacity.add(Cluster.node("aa", true, 4, 16, 2, "a"));
+        capacity.addAll(List.of(Cluster.node("aa", true, 4, 16, 2, "a")));
         assertThat(capacity.indexOf("aa")).hasValue(1);
-        assertThat(capacity.indexOf("b")).isEmpty();
+        assertThat(capacity.indexOf("c")).hasValue(3);
+        assertThat(capacity.indexOf("d")).isEmpty();
     }
 
     @Test
     void refusesANameTwice() {
         ClusterCapacity capacity = capacity("a");
-        assertThatThrownBy(() -> capacity.add(Cluster.node("a", true, 1, 1, 0, "a")))
-                .hasMessage("node: \"a\" (expected: a name that is not in use)");
+        assertThatThrownBy(() -> capacity.addAll(List.of(Cluster.node("a", true, 1, 1, 0, "a"))))
+                .hasMessage("node: \"a\" (expected: each name once)");
         assertThatThrownBy(() -> capacity("a", "a")).hasMessageContaining("each name once");
     }
 
@@ -63,7 +63,7 @@ class ClusterCapacityTest {
         ClusterCapacity capacity = capacity("b");
         Placer placer = new Placer(capacity, new BestFitPolicy());
         assertThat(placer.best(shape(0, 2, 1000)).orElseThrow().node()).isZero();
-        capacity.add(Cluster.node("a", true, 4, 16, 2, "a"));
+        capacity.addAll(List.of(Cluster.node("a", true, 4, 16, 2, "a")));
         assertThat(capacity.node(placer.best(shape(0, 2, 1000)).orElseThrow().node())
                         .name())
                 .isEqualTo("a");
@@ -71,7 +71,7 @@ class ClusterCapacityTest {
         assertThat(capacity.node(placer.best(shape(0, 2, 1000)).orElseThrow().node())
                         .name())
                 .isEqualTo("b");
-        capacity.remove("b");
+        capacity.replace(NodeRow.builder("b").build());
         assertThat(placer.best(shape(0, 2, 1000))).isEmpty();
     }
 
@@ -135,15 +135,15 @@ class ClusterCapacityTest {
     }
 
     @Test
-    void aClaimIsReadBackAsTheFitThatItCameFrom() {
+    void aClaimNamesWhatItsFitTakes() {
         ClusterCapacity capacity = capacity("a");
-        Fit fit = place(capacity, shape(1500, 1, 250)).fit();
-        assertThat(Claims.fit(capacity.node(0), Claims.of(capacity.node(0), fit)))
-                .isEqualTo(fit);
-        assertThatThrownBy(() -> Claims.fit(
-                        capacity.node(0),
-                        Claim.newBuilder().addDevices(device(9, 1)).build()))
-                .hasMessage("device: \"9\" (expected: a device of the node)");
+        Claim claim =
+                Claims.of(capacity.node(0), place(capacity, shape(1500, 1, 250)).fit());
+        assertThat(claim.getCoresList())
+                .extracting(CoreShare::getCoreId, CoreShare::getMilli)
+                .containsExactly(tuple(0, 1000), tuple(1, 500));
+        assertThat(claim.getDevicesList()).containsExactly(device(0, 250));
+        assertThat(claim.getMemoryBytes()).isEqualTo(shape(1500, 1, 250).memoryBytes());
     }
 
     @Test
@@ -156,7 +156,7 @@ class ClusterCapacityTest {
                         .setModel("H100")
                         .setCount(2))
                 .build();
-        assertThat(Shape.of(request))
+        assertThat(Shape.of(request, List.of(), ClusterConsumables.NONE))
                 .isEqualTo(new Shape(
                         1500,
                         GIB,

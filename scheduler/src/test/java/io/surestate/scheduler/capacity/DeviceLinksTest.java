@@ -35,7 +35,7 @@ class DeviceLinksTest {
                 1,
                 List.of(new DeviceRequirement(
                         DeviceKind.DEVICE_KIND_GPU, List.of(), devices, DeviceRequirement.WHOLE_MILLI)),
-                new ExtendedRequirements(0, 0, List.of(), List.of(), false, bits));
+                new ExtendedRequirements(0, 0, List.of(), List.of(), false, bits, List.of()));
     }
 
     private static List<Integer> devices(ScoredPlacement place) {

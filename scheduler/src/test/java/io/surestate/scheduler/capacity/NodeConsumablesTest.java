@@ -12,7 +12,8 @@ class NodeConsumablesTest {
 
     private static List<String> missing(long gibibytes, long tasks, Consumable... disks) {
         return new NodeConsumables(List.of(disks))
-                .missing(new ExtendedRequirements(0, gibibytes << 30, List.of(), List.of(), false, 0), tasks);
+                .missing(
+                        new ExtendedRequirements(0, gibibytes << 30, List.of(), List.of(), false, 0, List.of()), tasks);
     }
 
     @Test

@@ -35,7 +35,7 @@ class PcieSwitchesTest {
                 1,
                 List.of(new DeviceRequirement(
                         DeviceKind.DEVICE_KIND_GPU, List.of(), devices, DeviceRequirement.WHOLE_MILLI)),
-                new ExtendedRequirements(bits, 0, List.of(), List.of(), false, 0));
+                new ExtendedRequirements(bits, 0, List.of(), List.of(), false, 0, List.of()));
         ScoredPlacement place = placer.placeUpTo(shape, 1).get(0);
         Claim claim = Claims.of(capacity.node(0), place.fit());
         return claim.getDevicesList().stream().map(DeviceShare::getOrdinal).toList() + " "

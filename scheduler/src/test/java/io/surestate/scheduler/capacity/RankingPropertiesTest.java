@@ -34,10 +34,6 @@ class RankingPropertiesTest {
 
     /** The same policy, with every score computed anew. */
     private record Forgetful(Policy policy) implements Policy {
-        @Override
-        public String name() {
-            return policy.name();
-        }
 
         @Override
         public double score(Shape shape, NodeRow node, DeviceChoice choice) {

@@ -167,7 +167,8 @@ class DomainChooserTest {
                 .setCount(1)
                 .setShareMilli(500);
         racks.assertFewest(
-                racks.start(new GroupRequest("w", Shape.of(aligned.build()), count, ANYWHERE)),
+                racks.start(new GroupRequest(
+                        "w", Shape.of(aligned.build(), List.of(), ClusterConsumables.NONE), count, ANYWHERE)),
                 count,
                 racks.holding(count, 1, free -> Math.min(2, free)));
     }

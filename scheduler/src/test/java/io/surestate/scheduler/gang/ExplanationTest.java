@@ -39,7 +39,8 @@ class ExplanationTest {
 
     @Test
     void devicesThatAreNotJoinedSaySo() {
-        ExtendedRequirements linked = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 400_000_000_000L);
+        ExtendedRequirements linked =
+                new ExtendedRequirements(0, 0, List.of(), List.of(), false, 400_000_000_000L, List.of());
         Shape pair = new Shape(0, 1, List.of(line(2, 1_000)), linked);
         assertThat(why(new Site(), new GroupRequest("w", pair, 1, Topology.getDefaultInstance())))
                 .isEqualTo(

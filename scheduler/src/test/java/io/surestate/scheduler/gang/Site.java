@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
@@ -40,7 +42,11 @@ final class Site {
             capacity, new Policies().named("bestfit").orElseThrow().create(capacity, new SplittableRandom(1)));
 
     GangResult place(GangRequest gang) {
-        return new GangSearch(capacity, placer, fabric).place(gang);
+        GangSearch search = new GangSearch(capacity, placer, fabric);
+        NodeSet all = NodeSet.range(0, capacity.size());
+        return search.find(gang, all, ClusterConsumables.NONE)
+                .<GangResult>map(GangResult.Placed::new)
+                .orElseGet(() -> new GangResult.Waits(search.reason(gang, all, ClusterConsumables.NONE)));
     }
 
     /** Occupies whole nodes. */

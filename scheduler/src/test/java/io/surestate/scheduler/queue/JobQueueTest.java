@@ -101,7 +101,7 @@ class JobQueueTest {
     @Test
     void predictsTheMeanOfTheUsersLastTwoRunTimesAndCorrectsByTheRequest() {
         JobQueue queue = new JobQueue(QueueOrder.FCFS, Backfill.EASY_PLUS);
-        ProcessorCapacity capacity = new ProcessorCapacity(2, queue.predictsEnds());
+        ProcessorCapacity capacity = new ProcessorCapacity(2, true);
         queue.ended(QueuedJob.requesting(10, 7, 0, 1_000, 1), 20);
         queue.ended(QueuedJob.requesting(11, 7, 0, 1_000, 1), 40);
         queue.add(QueuedJob.requesting(0, 7, 0, 100, 1));
@@ -140,7 +140,7 @@ class JobQueueTest {
         LongStream.range(0, 2).forEach(id -> queue.add(QueuedJob.requesting(id, 1, 0, 1_000, 1)));
         LongStream.range(2, 12).forEach(id -> queue.add(QueuedJob.requesting(id, 1, now, 10, 1)));
         List<Long> order = new ArrayList<>();
-        while (!queue.isEmpty()) {
+        while (queue.size() > 0) {
             order.add(queue.pass(now, capacity).get(0).id());
             capacity.release(order.get(order.size() - 1));
         }
@@ -162,7 +162,7 @@ class JobQueueTest {
         capacity.release(0);
 
         assertThat(queue.pass(1, capacity)).extracting(QueuedJob::id).containsExactly(2L);
-        assertThat(queue.isEmpty()).isTrue();
+        assertThat(queue.size()).isZero();
     }
 
     @Test

@@ -25,7 +25,7 @@ final class Played {
 
     private Played(QueueOrder order, Backfill backfill, int processors) {
         queue = new JobQueue(order, backfill);
-        capacity = new ProcessorCapacity(processors, queue.predictsEnds());
+        capacity = new ProcessorCapacity(processors, backfill.prediction() != Prediction.NONE);
     }
 
     static Played of(QueueOrder order, Backfill backfill, int processors, List<Actual> jobs) {

@@ -21,6 +21,7 @@ import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.policy.Policies;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -111,7 +112,8 @@ class RulesTest {
                                 .setCount(tasks)
                                 .setResources(Resources.newBuilder().setCpuMillicores(1_000)))
                         .build());
-        PlacementView view = new PlacementView(1, offers, ClusterConsumables.NONE, Reserved.NOTHING, rules);
+        PlacementView view =
+                new PlacementView(1, offers, ClusterConsumables.NONE, Reserved.NOTHING, rules, Optional.empty());
         return scheduler.place(view, List.of(gang)).plan().getGangs(0).getPlacementsList().stream()
                 .map(Placement::getNode)
                 .toList();

@@ -39,8 +39,10 @@ class FutureViewsTest {
         TestCluster cluster = new TestCluster().nodes(4, "h", 8);
         List.of("a", "b", "c").forEach(name -> cluster.run(TestCluster.job("t", name, 1, 8, 0)));
         JobSpec spec = TestCluster.job("t", "next", tasks, 8, 0).getSpec();
-        assertThat(new FutureViews(cluster.state(), List.of(), false)
-                        .fewestEnds(new PendingGang("next", 1, 1, spec), ends(cluster.state())))
+        assertThat(fewestEnds(
+                        new FutureViews(cluster.state(), List.of(), false),
+                        new PendingGang("next", 1, 1, spec),
+                        ends(cluster.state())))
                 .isEqualTo(expected);
     }
 
@@ -53,14 +55,14 @@ class FutureViewsTest {
         List<Supplier<List<Allocation>>> ends = ends(workload.cluster.state());
         FutureViews views = new FutureViews(workload.cluster.state(), List.of(), false);
         PendingGang gang = new PendingGang("next", 1, 1, workload.nextJob().getSpec());
-        List<Supplier<List<Allocation>>> first = ends.subList(0, Math.min(ends.size(), views.fewestEnds(gang, ends)));
+        List<Supplier<List<Allocation>>> first = ends.subList(0, Math.min(ends.size(), fewestEnds(views, gang, ends)));
 
         BitSet needed = views.neededEnds(gang, first, views.positionsOf(any -> true));
 
         for (int at = 0; at < first.size(); at++) {
             List<Supplier<List<Allocation>>> others = new ArrayList<>(first);
             others.remove(at);
-            assertThat(needed.get(at)).isEqualTo(views.fewestEnds(gang, others) > others.size());
+            assertThat(needed.get(at)).isEqualTo(fewestEnds(views, gang, others) > others.size());
         }
     }
 
@@ -75,7 +77,7 @@ class FutureViewsTest {
         DefaultScheduler scheduler = DefaultScheduler.probing();
         for (int i = 0; i < 8; i++) {
             JobSpec spec = workload.nextJob().getSpec();
-            int fewest = views.fewestEnds(new PendingGang("next", 1, 1, spec), ends);
+            int fewest = fewestEnds(views, new PendingGang("next", 1, 1, spec), ends);
             if (fewest > 0) {
                 scheduler.show(views.after(ends.subList(0, fewest - 1).stream()
                         .flatMap(end -> end.get().stream())
@@ -109,7 +111,7 @@ class FutureViewsTest {
             spec.getGroupsBuilder(0).setTopology(topology);
             PendingGang gang = new PendingGang("next", 1, 1, spec.build())
                     .withDomainsMax(topology.getSliceTasks() > 0 ? 0 : random.nextInt(2));
-            assertThat(views.fewestEnds(gang, ends))
+            assertThat(fewestEnds(views, gang, ends))
                     .isEqualTo(IntStream.rangeClosed(0, 9)
                             .filter(count -> !DefaultScheduler.probing()
                                     .show(views.after(ends.stream()
@@ -121,5 +123,9 @@ class FutureViewsTest {
                             .findFirst()
                             .orElse(10));
         }
+    }
+
+    private static int fewestEnds(FutureViews views, PendingGang gang, List<Supplier<List<Allocation>>> ends) {
+        return views.fewestEnds(gang, ends, views.positionsOf(_ -> true));
     }
 }

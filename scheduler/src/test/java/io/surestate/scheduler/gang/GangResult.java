@@ -3,7 +3,7 @@ package io.surestate.scheduler.gang;
 import java.util.List;
 
 /** The result of a gang placement search. Immutable. */
-public sealed interface GangResult {
+sealed interface GangResult {
     /** The placed tasks, by group and rank; their resources are taken from the capacity. */
     record Placed(List<TaskPlacement> tasks) implements GangResult {
         public Placed {
