@@ -21,31 +21,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Builds the placement requests of a running gang: tasks that have not joined, and replacement spares. Pure; single
- * use.
+ * Builds the placement requests of a running gang: tasks that have not joined, and replacement spares. Pure.
+ *
+ * @param spec one alternative of the job
+ * @param shapes maps a task's request to its shape
+ * @param indexOf gives a node's index in the capacity, or empty if the node is unknown
  */
-final class GrowthRequests {
-    private final JobSpec spec;
-    private final Function<TaskGroup, Shape> shapes;
-    private final List<Joined> joined;
-    private final Function<String, OptionalInt> indexOf;
-
-    /**
-     * Prepares the requests for one alternative of the job.
-     *
-     * @param shapes maps a task's request to its shape
-     * @param indexOf gives a node's index in the capacity, or empty if the node is unknown
-     */
-    GrowthRequests(
-            JobSpec spec,
-            Function<TaskGroup, Shape> shapes,
-            List<Joined> joined,
-            Function<String, OptionalInt> indexOf) {
-        this.spec = spec;
-        this.shapes = shapes;
-        this.joined = joined;
-        this.indexOf = indexOf;
-    }
+record GrowthRequests(
+        JobSpec spec, Function<TaskGroup, Shape> shapes, List<Joined> joined, Function<String, OptionalInt> indexOf) {
 
     /** Returns the requests for the tasks of every group, followed by those for the spares. */
     List<GrowthRequest> all() {

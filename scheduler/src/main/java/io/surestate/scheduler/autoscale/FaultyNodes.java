@@ -53,8 +53,7 @@ final class FaultyNodes {
      * registered.
      */
     long graceMillis() {
-        long idle = Math.max(
-                GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, pool.pool().getIdleTimeMillis()));
+        long idle = Math.clamp(pool.pool().getIdleTimeMillis(), GRACE_MILLIS_MIN, GRACE_MILLIS_MAX);
         return Math.min(idle, pool.pool().getBootTimeoutMillis());
     }
 

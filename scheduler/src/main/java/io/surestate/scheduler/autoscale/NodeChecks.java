@@ -59,7 +59,7 @@ final class NodeChecks {
             }
         }
         if (size.cores() * 1_000L < needs.getCpuMillicores()) {
-            return less(Words.counted(size.cores(), "core"), (needs.getCpuMillicores() + 999) / 1_000);
+            return less(Words.counted(size.cores(), "core"), Math.ceilDiv(needs.getCpuMillicores(), 1_000));
         }
         if (size.memoryBytes() < needs.getMemoryBytes()) {
             return less(bytes(size.memoryBytes(), "memory"), Words.bytes(needs.getMemoryBytes()));

@@ -1,17 +1,15 @@
 package io.surestate.scheduler.autoscale;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +27,7 @@ record PoolView(
         NodePool pool,
         List<NodeEntry> members,
         List<NodeEntry> dormant,
-        Map<PoolPhase, List<NodeEntry>> byPhase,
+        ListMultimap<PoolPhase, NodeEntry> byPhase,
         long bootMillis) {
     /**
      * Returns the pools, cheapest first.
@@ -44,14 +42,9 @@ record PoolView(
     }
 
     private static PoolView of(NodePool pool, List<NodeEntry> members, Set<String> preferred) {
-        Map<PoolPhase, List<NodeEntry>> byPhase = new EnumMap<>(PoolPhase.class);
-        long bootMillis = 0;
-        for (NodeEntry entry : members) {
-            PoolMember member = PoolMembers.member(entry);
-            byPhase.computeIfAbsent(member.getPhase(), first -> new ArrayList<>())
-                    .add(entry);
-            bootMillis = Math.max(bootMillis, member.getBootMillis());
-        }
+        long bootMillis = members.stream()
+                .mapToLong(entry -> PoolMembers.member(entry).getBootMillis())
+                .reduce(0, Math::max);
         Map<String, Integer> ranks = new TreeMap<>();
         preferred.forEach(name -> ranks.put(name, ranks.size()));
         List<NodeEntry> ordered = preferred.isEmpty()
@@ -60,7 +53,12 @@ record PoolView(
                         .sorted(Comparator.comparing(
                                 entry -> ranks.getOrDefault(entry.node().getName(), ranks.size())))
                         .toList();
-        return new PoolView(pool, members, PoolMembers.dormant(pool, ordered), byPhase, bootMillis);
+        return new PoolView(
+                pool,
+                members,
+                PoolMembers.dormant(pool, ordered),
+                Multimaps.index(members, PoolMembers::phase),
+                bootMillis);
     }
 
     String name() {
@@ -85,15 +83,12 @@ record PoolView(
 
     /** Returns the members that are in this phase. */
     List<NodeEntry> in(PoolPhase phase) {
-        return Collections.unmodifiableList(byPhase.getOrDefault(phase, List.of()));
+        return byPhase.get(phase);
     }
 
     /** Returns the hardware of some member, if that of any is known. */
     Optional<NodeSpec> hardware() {
-        return members.stream()
-                .map(entry -> entry.node().getSpec())
-                .filter(NodePools::hasHardware)
-                .findFirst();
+        return sample().map(entry -> entry.node().getSpec()).filter(NodePools::hasHardware);
     }
 
     /** Returns the first member whose hardware is known, or else the first member, or empty if the pool has none. */

@@ -30,29 +30,25 @@ public final class ClusterCapacity {
     private final Map<String, Integer> indices = new LinkedHashMap<>();
     private final BandwidthRanks bandwidths = new BandwidthRanks();
     private final GpuVendors vendors = new GpuVendors();
-    private long[] lastChanges;
+    private long[] lastChanges = {};
 
     /** Repeats what each row has free of its devices. On a full cluster that rules out most nodes, without a look at their rows. */
-    private long[] devicesFreeMilli;
+    private long[] devicesFreeMilli = {};
 
     private long changeCount;
     private long reindexCount;
 
     /** Takes the rows in any order. Their names must be distinct. */
     public ClusterCapacity(Collection<NodeRow> rows) {
-        nodes.addAll(rows);
-        rows.forEach(row -> count(row, 1));
-        sort();
-        lastChanges = new long[nodes.size()];
-        devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
+        insert(rows);
     }
 
-    private void count(NodeRow row, int sign) {
-        bandwidths.count(row, sign);
-        vendors.count(row, sign);
-    }
-
-    private void sort() {
+    private void insert(Collection<NodeRow> rows) {
+        for (NodeRow row : rows) {
+            nodes.add(row);
+            bandwidths.count(row, 1);
+            vendors.count(row, 1);
+        }
         nodes.sort(Comparator.comparing(NodeRow::name));
         for (int i = 1; i < nodes.size(); i++) {
             if (nodes.get(i).name().equals(nodes.get(i - 1).name())) {
@@ -60,6 +56,8 @@ public final class ClusterCapacity {
                         Names.message("node", nodes.get(i).name(), "each name once"));
             }
         }
+        lastChanges = new long[nodes.size()];
+        devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
     }
 
     public int size() {
@@ -128,16 +126,17 @@ public final class ClusterCapacity {
     /** Adds many nodes at once, with names that are not in use; indices move. */
     public void addAll(Collection<NodeRow> rows) {
         if (!rows.isEmpty()) {
-            nodes.addAll(rows);
-            rows.forEach(row -> count(row, 1));
-            sort();
-            reindexed();
+            insert(rows);
+            indices.clear();
+            reindexCount++;
+            Arrays.fill(lastChanges, ++changeCount);
         }
     }
 
     /** Replaces the row of the same name; indices are unchanged. Returns its index. */
     public int replace(NodeRow row) {
-        int at = existing(row.name());
+        int at = indexOf(row.name())
+                .orElseThrow(() -> new IllegalArgumentException(Names.message("node", row.name(), "a known node")));
         NodeRow before = nodes.set(at, row);
         bandwidths.replace(before, row);
         vendors.count(row, 1);
@@ -146,30 +145,16 @@ public final class ClusterCapacity {
         return at;
     }
 
-    private int existing(String name) {
-        return indexOf(name)
-                .orElseThrow(() -> new IllegalArgumentException(Names.message("node", name, "a known node")));
-    }
-
-    private void reindexed() {
-        indices.clear();
-        reindexCount++;
-        changeCount++;
-        lastChanges = new long[nodes.size()];
-        Arrays.fill(lastChanges, changeCount);
-        devicesFreeMilli = nodes.stream().mapToLong(NodeRow::devicesFreeMilli).toArray();
-    }
-
     /** Takes the resources of the fit. If they are not free, it throws and changes nothing. */
     public void take(int node, Fit fit) {
-        nodes.get(node).take(fit);
+        nodes.get(node).change(fit, -1);
         domains.add(nodes.get(node), fit, 1);
         touch(node);
     }
 
     /** Releases the resources of the fit, which exactly undoes {@link #take}. */
     public void release(int node, Fit fit) {
-        nodes.get(node).release(fit);
+        nodes.get(node).change(fit, 1);
         domains.add(nodes.get(node), fit, -1);
         touch(node);
     }
@@ -200,26 +185,16 @@ public final class ClusterCapacity {
 
     /** Visits each node that has changed after this {@link #changeCount} once. The indices must be the same as then. */
     public void forEachChanged(long since, IntConsumer visitor) {
-        if (!remembers(since)) {
+        if (changeCount - since > CHANGES_KEPT) {
             IntStream.range(0, size()).filter(node -> lastChange(node) > since).forEach(visitor);
             return;
         }
         for (long change = since; change < changeCount; change++) {
-            int node = changedNode(change);
-            if (node >= 0) {
+            int node = changeLog[(int) (change % CHANGES_KEPT)];
+            // A node that changed again is visited at its last change.
+            if (lastChanges[node] == change + 1) {
                 visitor.accept(node);
             }
         }
-    }
-
-    /** Returns whether the change log still has every change after this {@link #changeCount}. */
-    private boolean remembers(long since) {
-        return changeCount - since <= CHANGES_KEPT;
-    }
-
-    /** Returns the node of a logged change, or -1 if that node changed again later. */
-    private int changedNode(long change) {
-        int node = changeLog[(int) (change % CHANGES_KEPT)];
-        return lastChanges[node] == change + 1 ? node : -1;
     }
 }

@@ -76,15 +76,11 @@ public record ClusterConsumables(Map<String, CountableUse> uses) {
     }
 
     public long free(String name) {
-        return has(name)
-                ? uses.getOrDefault(name, CountableUse.getDefaultInstance()).getFree()
-                : 0;
+        return uses.getOrDefault(name, CountableUse.getDefaultInstance()).getFree();
     }
 
     public long total(String name) {
-        return has(name)
-                ? uses.getOrDefault(name, CountableUse.getDefaultInstance()).getTotal()
-                : 0;
+        return uses.getOrDefault(name, CountableUse.getDefaultInstance()).getTotal();
     }
 
     /** Returns the total for this many tasks, saturating above the largest possible amount. */

@@ -19,11 +19,8 @@ sealed interface Cores permits FlatCores, ExactCores {
      */
     CoreShares choose(long milli, int numaNode);
 
-    /** Takes the core shares of a fit, and throws if they are not free. */
-    void take(Fit fit);
-
-    /** Releases the core shares of a fit, and throws if that would exceed the capacity. */
-    void release(Fit fit);
+    /** Takes the core shares of a fit for a sign of -1, and releases them for 1. It throws if a free amount would leave its range. */
+    void change(Fit fit, int sign);
 
     /**
      * Returns a summary of the free cores. Two instances of one class and capacity that have the same key answer

@@ -3,32 +3,27 @@ package io.surestate.scheduler.capacity;
 /** Classifies tasks coarsely by how many devices they ask for. Packing policies group tasks by it. */
 public enum Demand {
     /** The task asks for no device. */
-    NONE(0),
+    NONE,
     /** The task asks for a share of one device. */
-    SHARED(1),
+    SHARED,
     /** The task asks for one whole device. */
-    ONE(2),
+    ONE,
     /** The task asks for two devices. */
-    TWO(3),
+    TWO,
     /** The task asks for three or four devices. */
-    FOUR(4),
+    FOUR,
     /** The task asks for five to eight devices. */
-    EIGHT(5),
+    EIGHT,
     /** The task asks for more than eight devices. */
-    MORE(6);
+    MORE;
 
     /** There are this many classes. */
-    static final int COUNT = 7;
-
-    private final int slot;
-
-    Demand(int slot) {
-        this.slot = slot;
-    }
+    static final int COUNT = values().length;
 
     /** Returns the index of this class in arrays that have an element for each. */
+    @SuppressWarnings("EnumOrdinal")
     int slot() {
-        return slot;
+        return ordinal();
     }
 
     /** Returns the class of {@code count} distinct devices that give {@code milli} in all. */

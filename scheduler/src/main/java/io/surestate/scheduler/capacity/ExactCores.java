@@ -1,6 +1,7 @@
 package io.surestate.scheduler.capacity;
 
 import io.surestate.api.Names;
+import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -100,7 +101,7 @@ final class ExactCores implements Cores {
                 shares[count++] = taken[i];
             }
         }
-        return new CoreShares(chosen, shares);
+        return new CoreShares(Arrays.stream(shares).asLongStream().sum(), chosen, shares);
     }
 
     /** Picks whole cores inside or outside the NUMA node; returns how many are still needed. */
@@ -133,16 +134,7 @@ final class ExactCores implements Cores {
     }
 
     @Override
-    public void take(Fit fit) {
-        change(fit, -1);
-    }
-
-    @Override
-    public void release(Fit fit) {
-        change(fit, 1);
-    }
-
-    private void change(Fit fit, int sign) {
+    public void change(Fit fit, int sign) {
         if (fit.coreCount() == 0 && fit.cpuMilli() > 0) {
             throw new IllegalArgumentException(
                     Names.message("cpuMilli", Long.toString(fit.cpuMilli()), "shares of named cores"));

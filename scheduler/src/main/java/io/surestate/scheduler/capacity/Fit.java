@@ -1,7 +1,6 @@
 package io.surestate.scheduler.capacity;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -11,39 +10,31 @@ import java.util.Map;
  * {@link #coreCount} is 0. Immutable.
  */
 public final class Fit {
-    private final long cpuMilli;
-    private final int[] coreIds;
-    private final int[] coreMilli;
+    private final CoreShares cores;
     private final long memoryBytes;
     private final int[] devicePositions;
     private final int[] deviceMilli;
     private final List<ConsumableShare> named;
     private final Map<String, Long> needs;
 
-    Fit(CoreShares cores, long memoryBytes, int[] devicePositions, int[] deviceMilli, List<ConsumableShare> named) {
-        this.cpuMilli = cores.cpuMilli();
-        this.coreIds = cores.ids();
-        this.coreMilli = cores.milli();
+    /** The arrays are not copied. */
+    Fit(
+            CoreShares cores,
+            long memoryBytes,
+            int[] devicePositions,
+            int[] deviceMilli,
+            List<ConsumableShare> named,
+            Map<String, Long> needs) {
+        this.cores = cores;
         this.memoryBytes = memoryBytes;
-        this.devicePositions = devicePositions.clone();
-        this.deviceMilli = deviceMilli.clone();
+        this.devicePositions = devicePositions;
+        this.deviceMilli = deviceMilli;
         this.named = named;
-        this.needs = Collections.emptyMap();
-    }
-
-    private Fit(Fit same, Map<String, Long> needs) {
-        this.cpuMilli = same.cpuMilli;
-        this.coreIds = same.coreIds;
-        this.coreMilli = same.coreMilli;
-        this.memoryBytes = same.memoryBytes;
-        this.devicePositions = same.devicePositions;
-        this.deviceMilli = same.deviceMilli;
-        this.named = same.named;
         this.needs = needs;
     }
 
     Fit needing(Map<String, Long> ofDomains) {
-        return new Fit(this, ofDomains);
+        return new Fit(cores, memoryBytes, devicePositions, deviceMilli, named, ofDomains);
     }
 
     /** Returns what the task takes of the {@link DomainOffers}, by label. */
@@ -53,21 +44,21 @@ public final class Fit {
 
     /** Returns the millicores of all cores together. */
     public long cpuMilli() {
-        return cpuMilli;
+        return cores.cpuMilli();
     }
 
     /** Returns the number of cores, which are indexed in ascending order of their ids. */
     public int coreCount() {
-        return coreIds.length;
+        return cores.ids().length;
     }
 
     public int coreId(int index) {
-        return coreIds[index];
+        return cores.ids()[index];
     }
 
     /** Returns the thousandths that are taken of that core, from 1 to 1000. */
     public int coreMilli(int index) {
-        return coreMilli[index];
+        return cores.milli()[index];
     }
 
     public long memoryBytes() {
@@ -105,10 +96,10 @@ public final class Fit {
     @Override
     public boolean equals(Object other) {
         return other instanceof Fit that
-                && cpuMilli == that.cpuMilli
+                && cpuMilli() == that.cpuMilli()
                 && memoryBytes == that.memoryBytes
-                && Arrays.equals(coreIds, that.coreIds)
-                && Arrays.equals(coreMilli, that.coreMilli)
+                && Arrays.equals(cores.ids(), that.cores.ids())
+                && Arrays.equals(cores.milli(), that.cores.milli())
                 && Arrays.equals(devicePositions, that.devicePositions)
                 && Arrays.equals(deviceMilli, that.deviceMilli)
                 && named.equals(that.named);
@@ -116,12 +107,12 @@ public final class Fit {
 
     @Override
     public int hashCode() {
-        return 31 * (31 * Long.hashCode(cpuMilli) + Long.hashCode(memoryBytes)) + Arrays.hashCode(devicePositions);
+        return 31 * (31 * Long.hashCode(cpuMilli()) + Long.hashCode(memoryBytes)) + Arrays.hashCode(devicePositions);
     }
 
     @Override
     public String toString() {
-        return cpuMilli + "m cpu on cores " + Arrays.toString(coreIds) + ", " + memoryBytes + " bytes, devices "
+        return cpuMilli() + "m cpu on cores " + Arrays.toString(cores.ids()) + ", " + memoryBytes + " bytes, devices "
                 + Arrays.toString(devicePositions) + " giving " + Arrays.toString(deviceMilli);
     }
 }

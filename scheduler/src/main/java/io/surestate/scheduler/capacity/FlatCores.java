@@ -42,16 +42,8 @@ final class FlatCores implements Cores {
     }
 
     @Override
-    public void take(Fit fit) {
-        change(-fit.cpuMilli());
-    }
-
-    @Override
-    public void release(Fit fit) {
-        change(fit.cpuMilli());
-    }
-
-    private void change(long milli) {
+    public void change(Fit fit, int sign) {
+        long milli = sign * fit.cpuMilli();
         long next = freeMilli + milli;
         if (next < 0 || next > capacityMilli) {
             throw new IllegalArgumentException(

@@ -46,6 +46,6 @@ record NodeBandwidth(int total, int unclaimed) {
     private static int level(double bitsPerSecond) {
         double level =
                 USUAL_LEVEL + LEVELS_PER_DOUBLING * Math.log(bitsPerSecond / USUAL_BITS_PER_SECOND) / Math.log(2);
-        return (int) Math.round(Math.max(0, Math.min(LEVEL_MAX, level)));
+        return (int) Math.round(Math.clamp(level, 0, LEVEL_MAX));
     }
 }

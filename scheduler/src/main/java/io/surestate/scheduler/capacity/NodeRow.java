@@ -207,47 +207,31 @@ public final class NodeRow {
         return named.times(shape.others());
     }
 
-    void take(Fit fit) {
-        change(fit, -1);
-    }
-
-    void release(Fit fit) {
-        change(fit, 1);
-    }
-
     /**
-     * Changes all resources or none. Each part checks before it changes, and memory goes last because it cannot fail
-     * after its check.
+     * Takes the resources of a fit for a sign of -1, and releases them for 1. It changes all or none: each part checks before it changes,
+     * and memory goes last because it cannot fail after its check.
      */
-    private void change(Fit fit, int sign) {
+    void change(Fit fit, int sign) {
         long memory = memoryFreeBytes + sign * fit.memoryBytes();
         if (memory < 0 || memory > memoryCapacityBytes) {
             throw new IllegalArgumentException(Names.message(
                     "memoryBytes", Long.toString(fit.memoryBytes()), "free stays in 0-" + memoryCapacityBytes));
         }
-        changeCores(fit, sign);
+        cores.change(fit, sign);
         try {
             named.change(fit.named(), sign);
         } catch (IllegalArgumentException refused) {
-            changeCores(fit, -sign);
+            cores.change(fit, -sign);
             throw refused;
         }
         try {
             devices.change(fit, sign);
         } catch (IllegalArgumentException refused) {
             named.change(fit.named(), -sign);
-            changeCores(fit, -sign);
+            cores.change(fit, -sign);
             throw refused;
         }
         memoryFreeBytes = memory;
-    }
-
-    private void changeCores(Fit fit, int sign) {
-        if (sign < 0) {
-            cores.take(fit);
-        } else {
-            cores.release(fit);
-        }
     }
 
     /**

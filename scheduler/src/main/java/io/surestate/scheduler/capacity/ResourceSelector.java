@@ -1,6 +1,7 @@
 package io.surestate.scheduler.capacity;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -46,7 +47,8 @@ public final class ResourceSelector {
                 all ? node.memoryCapacityBytes() : shape.memoryBytes(),
                 positions,
                 allDevices ? Arrays.stream(positions).map(devices::free).toArray() : choice.milli(),
-                named.choose(shape.others(), resource -> switches.known() && switches.near(resource, positions)));
+                named.choose(shape.others(), resource -> switches.known() && switches.near(resource, positions)),
+                Collections.emptyMap());
     }
 
     /** Returns the NUMA node for the cores: that of the choice, or else the one that all devices share. */

@@ -17,6 +17,16 @@ public interface TaskFilter extends NodeFilter {
     /** Clears the fields of the group from which this filter is read. */
     void removeFrom(TaskGroup.Builder group);
 
+    /** Returns whether all filters allow the node. It runs for every node, where a stream would cost more than the test. */
+    static boolean allAllow(List<TaskFilter> filters, NodeRow node) {
+        for (TaskFilter filter : filters) {
+            if (!filter.allows(node)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     default Extent extent() {
         return Extent.REQUEST;
     }

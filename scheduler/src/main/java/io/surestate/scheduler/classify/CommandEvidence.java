@@ -75,7 +75,7 @@ final class CommandEvidence {
             }
         } else if (MPI_COMPILERS.contains(first)) {
             report(Rank.CONTEXT, JobType.JOB_TYPE_HPC, "compiles with", first);
-        } else if (words.size() < 2 || !Programs.isWrapper(first) || !SETUP.contains(words.get(1))) {
+        } else if (words.size() < 2 || !Programs.WRAPPERS.contains(first) || !SETUP.contains(words.get(1))) {
             command(words);
         }
     }
@@ -84,9 +84,9 @@ final class CommandEvidence {
         for (String part : word.split("/", 4)) {
             String name = Programs.name(part);
             model |= name.startsWith("cuda");
-            if (Programs.isMpiModule(name) || name.startsWith("openmpi")) {
+            if (Programs.MPI_MODULES.contains(name) || name.startsWith("openmpi")) {
                 mpiModule = word;
-            } else if (Programs.isFramework(name)) {
+            } else if (Programs.FRAMEWORKS.contains(name)) {
                 framework = word;
             } else {
                 Programs.typeOf(name)
@@ -107,17 +107,17 @@ final class CommandEvidence {
             if (word.startsWith("-") || word.indexOf('=') >= 0 || name.equals("$")) {
                 continue;
             }
-            if (Programs.isTrainingLauncher(name)) {
+            if (Programs.TRAINING_LAUNCHERS.contains(name)) {
                 python = true;
                 report(Rank.OPTIONS, JobType.JOB_TYPE_AI_TRAINING, "launched by", name);
-            } else if (Programs.isMpiLauncher(name)) {
+            } else if (Programs.MPI_LAUNCHERS.contains(name)) {
                 mpiLauncher = name;
             } else if (Programs.isInterpreter(name)) {
                 interpreted = true;
                 python |= Programs.isPython(name);
-            } else if (Programs.isWrapper(name)) {
+            } else if (Programs.WRAPPERS.contains(name)) {
                 srun |= name.equals("srun");
-            } else if (Programs.isHousekeeping(name) && !name.equals(".")) {
+            } else if (Programs.HOUSEKEEPING.contains(name) && !name.equals(".")) {
                 return;
             } else if (at == 0 || isProgram(word, name) || words.get(at - 1).equals(python ? "-m" : "srun")) {
                 boolean binary = !python && word.indexOf('/') >= 0 && !name.endsWith(".sh") && !name.endsWith(".py");

@@ -111,13 +111,13 @@ final class JobCommands {
                 if (depth < DEPTH_MAX && (words.size() < 2 || !Programs.isPython(words.get(words.size() - 2)))) {
                     addScript(word, depth + 1);
                 }
-            } else if (!words.isEmpty() && Programs.isHousekeeping(words.get(0))) {
+            } else if (!words.isEmpty() && Programs.HOUSEKEEPING.contains(words.get(0))) {
                 return;
             } else {
                 split(expand(word), words);
             }
         }
-        if (!words.isEmpty() && !Programs.isHousekeeping(words.get(0))) {
+        if (!words.isEmpty() && !Programs.HOUSEKEEPING.contains(words.get(0))) {
             commands.add(words);
         }
     }

@@ -4,6 +4,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.scheduler.classify.Evidence.Rank;
+import io.surestate.scheduler.learning.JobKind;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,7 +23,7 @@ final class JobEvidence {
                 .filter(group -> !group.getImage().isEmpty())
                 .forEach(group -> image(group.getImage(), group.getImageEntrypoint(), shape)
                         .ifPresent(found));
-        String name = JobShape.annotation(spec, "slurm/job-name").orElse(job.getName());
+        String name = JobKind.slurmName(job).orElse(job.getName());
         Keywords.ofName(name, shape.accelerated())
                 .ifPresent(type -> found.accept(Evidence.of(Rank.CONTEXT, type, "is named", name)));
         (shape.accelerated()

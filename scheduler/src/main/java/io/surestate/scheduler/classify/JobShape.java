@@ -1,9 +1,8 @@
 package io.surestate.scheduler.classify;
 
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.Label;
 import io.surestate.api.v1.TaskGroup;
-import java.util.Optional;
+import io.surestate.scheduler.learning.JobKind;
 
 /**
  * The size of a job.
@@ -21,18 +20,11 @@ record JobShape(boolean accelerated, long processes, long millicores) {
             tasks += group.getCount();
             millicores = Math.max(millicores, group.getResources().getCpuMillicores());
         }
-        long slurmTasks = annotation(spec, "slurm/ntasks")
+        long slurmTasks = JobKind.value(spec.getAnnotationsList(), "slurm/ntasks")
                 .filter(text -> !text.isEmpty() && text.length() < 10)
                 .filter(text -> text.chars().allMatch(digit -> digit >= '0' && digit <= '9'))
                 .map(Long::parseLong)
                 .orElse(0L);
         return new JobShape(accelerated, Math.max(tasks, slurmTasks), millicores);
-    }
-
-    static Optional<String> annotation(JobSpec spec, String key) {
-        return spec.getAnnotationsList().stream()
-                .filter(note -> note.getKey().equals(key))
-                .map(Label::getValue)
-                .findFirst();
     }
 }

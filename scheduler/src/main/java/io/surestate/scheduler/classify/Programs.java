@@ -1,10 +1,8 @@
 package io.surestate.scheduler.classify;
 
+import com.google.common.collect.ImmutableSet;
 import io.surestate.api.v1.JobType;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -17,30 +15,29 @@ final class Programs {
     private static final int NAME_CHARS_MAX = 128;
 
     /** The arguments of these commands say nothing about the job's work. */
-    private static final Set<String> HOUSEKEEPING = words("""
+    static final Set<String> HOUSEKEEPING = words("""
             echo printf cd pushd popd mkdir rmdir rm cp mv ln ls cat tee touch chmod chown source . set unset shopt ulimit
             umask trap exit return wait kill date hostname pwd uname which type test [ [[ : for case function fi done esac }
             read grep egrep sed awk cut tr head tail sort wc find du df free lscpu nvidia-smi nvcc gcc g++ gfortran icc make
             cmake pip pip3 apt apt-get yum apk git rsync scp ssh scontrol squeue sacct sbatch scancel sleep printenv log
             activate deactivate cleanup virtualenv wandb tar unzip wget curl""");
     /** These commands run a program that their arguments name. */
-    private static final Set<String> WRAPPERS = words("""
+    static final Set<String> WRAPPERS = words("""
             srun time exec env nohup eval timeout stdbuf numactl taskset nice xvfb-run sudo setsid singularity apptainer
             shifter docker podman podman-hpc enroot crun conda mamba micromamba uv uvx poetry pipenv pixi pdm npx nsys ncu
             nvprof perf valgrind sh bash zsh dash ash tini dumb-init""");
 
     private static final Set<String> INTERPRETERS =
             words("rscript r julia matlab octave perl ruby node java stata stata-mp sas php ipython");
-    private static final Set<String> MPI_LAUNCHERS =
+    static final Set<String> MPI_LAUNCHERS =
             words("mpirun mpiexec mpiexec.hydra mpiexec_mpt orterun prun ibrun aprun jsrun charmrun mpprun mpirun_rsh");
-    private static final Set<String> TRAINING_LAUNCHERS = words("""
+    static final Set<String> TRAINING_LAUNCHERS = words("""
             torchrun torch.distributed.launch torch.distributed.run deepspeed accelerate accelerate.commands.launch
             horovodrun colossalai composer msrun paddle.distributed.launch torchx""");
-    private static final Set<String> MPI_MODULES = words("""
+    static final Set<String> MPI_MODULES = words("""
             mpi openmpi mpich mvapich mvapich2 impi intelmpi intel-mpi cray-mpich hpcx spectrum-mpi mpi4py foss gompi
             parastationmpi""");
-    private static final Set<String> FRAMEWORKS =
-            words("pytorch torch tensorflow jax keras cudnn nccl horovod mindspore");
+    static final Set<String> FRAMEWORKS = words("pytorch torch tensorflow jax keras cudnn nccl horovod mindspore");
 
     private static final Map<String, JobType> KNOWN = new LinkedHashMap<>();
 
@@ -85,14 +82,6 @@ final class Programs {
         return Optional.ofNullable(KNOWN.get(name));
     }
 
-    static boolean isHousekeeping(String word) {
-        return HOUSEKEEPING.contains(word);
-    }
-
-    static boolean isWrapper(String name) {
-        return WRAPPERS.contains(name);
-    }
-
     static boolean isPython(String word) {
         String name = name(word);
         return name.startsWith("python") && !name.endsWith(".py");
@@ -102,25 +91,8 @@ final class Programs {
         return isPython(name) || INTERPRETERS.contains(name);
     }
 
-    static boolean isMpiLauncher(String name) {
-        return MPI_LAUNCHERS.contains(name);
-    }
-
-    static boolean isTrainingLauncher(String name) {
-        return TRAINING_LAUNCHERS.contains(name);
-    }
-
-    static boolean isMpiModule(String name) {
-        return MPI_MODULES.contains(name);
-    }
-
-    static boolean isFramework(String name) {
-        return FRAMEWORKS.contains(name);
-    }
-
     static Set<String> words(String text) {
-        return Collections.unmodifiableSet(
-                new LinkedHashSet<>(List.of(text.strip().split("\\s+"))));
+        return ImmutableSet.copyOf(text.strip().split("\\s+"));
     }
 
     private static void add(JobType type, String names) {

@@ -130,7 +130,7 @@ public final class DemandModel implements JobModel<List<Holding>> {
                 .getOrDefault(total, new UsageHistory(0));
         long horizon = (now + ahead.toMillis()) / HOUR - origin(now) + 1;
         return Math.round(new AnalogForecast(history)
-                .at((int) Math.max(1, Math.min(DemandLimits.HORIZON_HOURS_MAX, horizon)))
+                .at(Math.clamp(horizon, 1, DemandLimits.HORIZON_HOURS_MAX))
                 .applyAsDouble(probability));
     }
 }

@@ -1,5 +1,8 @@
 package io.surestate.scheduler.demand;
 
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.surestate.api.JobTypes;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
@@ -9,9 +12,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -30,14 +31,11 @@ public record Holding(String tenant, JobType type, long from, long to, int tasks
      * tasks, with their mean times.
      */
     public static List<Holding> of(Job job, Collection<Task> tasks, QuotaMeter meter) {
-        Map<String, List<Task>> byGroup = new LinkedHashMap<>();
-        tasks.stream()
-                .filter(task -> task.getStartedMillis() != 0)
-                .forEach(task -> byGroup.computeIfAbsent(task.getGroup(), group -> new ArrayList<>())
-                        .add(task));
+        ListMultimap<String, Task> byGroup =
+                Multimaps.index(Collections2.filter(tasks, task -> task.getStartedMillis() != 0), Task::getGroup);
         List<Holding> holdings = new ArrayList<>();
         for (TaskGroup group : job.getSpec().getGroupsList()) {
-            byGroup.getOrDefault(group.getName(), List.of()).stream()
+            byGroup.get(group.getName()).stream()
                     .collect(Collectors.partitioningBy(task -> end(job, task) == 0))
                     .values()
                     .stream()

@@ -1,5 +1,7 @@
 package io.surestate.scheduler.fabric;
 
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
 import io.surestate.api.field.Spreads;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Domain;
@@ -37,7 +39,7 @@ public final class Fabric {
     private final List<FabricDomain> singleNodes;
 
     /** Holds the innermost domains. The nodes without any domain count as one more. */
-    private final List<FabricDomain> leaves = new ArrayList<>();
+    private final List<FabricDomain> leaves;
 
     private final int[] leafOf;
 
@@ -55,19 +57,12 @@ public final class Fabric {
             byPath.computeIfAbsent(DomainNames.text(paths.get(node)), _ -> new ArrayList<>())
                     .add(node);
         }
-        rank = new int[nodes];
         leafOf = new int[nodes];
+        leaves = domains(LEAF, byPath, leafOf);
+        rank = new int[nodes];
         int next = 0;
-        for (Map.Entry<String, List<Integer>> leaf : byPath.entrySet()) {
-            for (int node : leaf.getValue()) {
-                rank[node] = next++;
-                leafOf[node] = leaves.size();
-            }
-            leaves.add(new FabricDomain(
-                    LEAF,
-                    leaf.getKey(),
-                    NodeSet.of(
-                            leaf.getValue().stream().mapToInt(Integer::intValue).toArray())));
+        for (int node : Iterables.concat(byPath.values())) {
+            rank[node] = next++;
         }
     }
 
@@ -103,16 +98,18 @@ public final class Fabric {
         }
         int[] of = new int[nodes];
         Arrays.fill(of, -1);
+        domains.add(domains(level, members, of));
+        domainOf.add(of);
+    }
+
+    /** Makes the domains from the nodes of each path, and writes the position of each node's domain into the array. */
+    private static List<FabricDomain> domains(String level, Map<String, List<Integer>> members, int[] of) {
         List<FabricDomain> list = new ArrayList<>();
         members.forEach((path, indices) -> {
             indices.forEach(node -> of[node] = list.size());
-            list.add(new FabricDomain(
-                    level,
-                    path,
-                    NodeSet.of(indices.stream().mapToInt(Integer::intValue).toArray())));
+            list.add(new FabricDomain(level, path, NodeSet.of(Ints.toArray(indices))));
         });
-        domains.add(List.copyOf(list));
-        domainOf.add(of);
+        return List.copyOf(list);
     }
 
     /** Returns the path of a node's domain of one level, if it has one. */
@@ -141,7 +138,7 @@ public final class Fabric {
             return domains.get(levels.indexOf(level));
         }
         if (level.equals(LEAF)) {
-            return Collections.unmodifiableList(leaves);
+            return leaves;
         }
         return level.equals(NODE) ? singleNodes : List.of();
     }
@@ -161,6 +158,14 @@ public final class Fabric {
                 .forEach((at, part) ->
                         parts.add(new FabricDomain(level, all.get(at).path(), part)));
         return Collections.unmodifiableList(parts);
+    }
+
+    /** Splits each of these sets of nodes into its domains of a level. */
+    public List<NodeSet> split(String level, List<NodeSet> scopes) {
+        return scopes.stream()
+                .flatMap(scope -> domains(level, scope).stream())
+                .map(FabricDomain::nodes)
+                .toList();
     }
 
     /** Returns the position of the node's domain in {@link #domains(String)}, or -1 if it has none. */

@@ -3,7 +3,7 @@ package io.surestate.scheduler.gang;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
-/** Searches for the point from which a condition holds. */
+/** Searches for the point from which, or up to which, a condition holds. */
 public final class Bisection {
     private Bisection() {}
 
@@ -17,24 +17,28 @@ public final class Bisection {
         for (long step = 1; failed < end - 1; step *= 2) {
             int probe = (int) Math.min(end - 1L, failed + step);
             if (test.test(probe)) {
-                return OptionalInt.of(between(failed, probe, test));
+                return OptionalInt.of(last(failed, probe, test.negate()) + 1);
             }
             failed = probe;
         }
         return OptionalInt.empty();
     }
 
-    private static int between(int failed, int passed, IntPredicate test) {
-        int low = failed;
-        int high = passed;
+    /**
+     * Returns the greatest number between the two bounds that passes the test, or else the lower bound. The bounds themselves are not
+     * tested.
+     */
+    public static int last(int passed, int failed, IntPredicate test) {
+        int low = passed;
+        int high = failed;
         while (high - low > 1) {
             int middle = low + (high - low) / 2;
             if (test.test(middle)) {
-                high = middle;
-            } else {
                 low = middle;
+            } else {
+                high = middle;
             }
         }
-        return high;
+        return low;
     }
 }

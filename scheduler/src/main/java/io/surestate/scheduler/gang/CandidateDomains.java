@@ -2,7 +2,6 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.NodeSet;
-import io.surestate.scheduler.fabric.FabricDomain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,14 +38,6 @@ record CandidateDomains(SearchParts parts, NodeFiller group, int tasks, NodeSet 
     }
 
     private List<NodeSet> fitting(String level, List<NodeSet> scopes) {
-        return parts.chooser()
-                .holding(
-                        group,
-                        scopes.stream()
-                                .flatMap(scope -> parts.fabric().domains(level, scope).stream())
-                                .map(FabricDomain::nodes)
-                                .toList(),
-                        tasks,
-                        own);
+        return parts.chooser().holding(group, parts.fabric().split(level, scopes), tasks, own);
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.gang;
 
+import com.google.common.collect.Comparators;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
@@ -43,13 +44,8 @@ final class DomainChooser {
 
     /** A choice of domains with its rank, in which lower numbers are better and earlier ones count more. */
     private record Choice(List<DomainShare> shares, List<Long> rank) {
-        static final Comparator<Choice> BEST_FIRST = (one, other) -> {
-            int order = 0;
-            for (int i = 0; order == 0 && i < one.rank.size(); i++) {
-                order = one.rank.get(i).compareTo(other.rank.get(i));
-            }
-            return order;
-        };
+        static final Comparator<Choice> BEST_FIRST =
+                Comparator.comparing(Choice::rank, Comparators.lexicographical(Long::compare));
     }
 
     /**

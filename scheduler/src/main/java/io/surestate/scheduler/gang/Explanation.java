@@ -20,20 +20,10 @@ import java.util.stream.Stream;
  * Explains why a gang is pending: the first group that does not fit, the binding constraint, and the smallest change
  * that would help.
  */
-final class Explanation {
-    private final ClusterCapacity capacity;
-    private final Fabric fabric;
-    private final Placer placer;
-    private final NodeSet all;
-    private final NearestFit nearest;
-
+record Explanation(ClusterCapacity capacity, Fabric fabric, NodeSet all, Placer placer, NearestFit nearest) {
     /** @param scope the candidate nodes */
     Explanation(ClusterCapacity capacity, Fabric fabric, NodeSet scope, Placer placer) {
-        this.capacity = capacity;
-        this.fabric = fabric;
-        this.placer = placer;
-        this.all = scope;
-        this.nearest = new NearestFit(capacity, scope);
+        this(capacity, fabric, scope, placer, new NearestFit(capacity, scope));
     }
 
     String of(GangRequest gang) {

@@ -74,17 +74,14 @@ public final class GangSearch {
         }
         for (int group = 0; group < gang.groups().size(); group++) {
             GroupRequest request = gang.groups().get(group);
-            int fits = request.fewest() / request.step();
-            int tooMany = request.count() / request.step() + 1;
-            while (tooMany - fits > 1) {
-                int middle = (fits + tooMany) >>> 1;
-                if (probe(sized.with(group, middle * request.step()), scope, consumables)) {
-                    fits = middle;
-                } else {
-                    tooMany = middle;
-                }
-            }
-            sized = sized.with(group, fits * request.step());
+            int step = request.step();
+            int at = group;
+            GangRequest before = sized;
+            int steps = Bisection.last(
+                    request.fewest() / step,
+                    request.count() / step + 1,
+                    tried -> probe(before.with(at, tried * step), scope, consumables));
+            sized = sized.with(group, steps * step);
         }
         return whole(sized, scope, consumables);
     }
@@ -95,8 +92,7 @@ public final class GangSearch {
 
     private boolean probeNodes(GangRequest gang, NodeSet scope) {
         Optional<List<TaskPlacement>> tasks = onNodes(gang, scope);
-        tasks.ifPresent(
-                taken -> placer.undo(taken.stream().map(TaskPlacement::place).toList()));
+        tasks.ifPresent(parts::undo);
         return tasks.isPresent();
     }
 

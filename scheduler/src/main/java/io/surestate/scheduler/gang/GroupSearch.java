@@ -3,7 +3,6 @@ package io.surestate.scheduler.gang;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
-import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -140,14 +139,7 @@ final class GroupSearch {
                 ? DomainRoom.largestFirst(domains.rooms(level, scope, 1)).stream()
                         .map(DomainRoom::nodes)
                         .toList()
-                : parts.chooser()
-                        .holding(
-                                nodes,
-                                fabric.domains(level, scope).stream()
-                                        .map(FabricDomain::nodes)
-                                        .toList(),
-                                1,
-                                NodeSet.NONE);
+                : parts.chooser().holding(nodes, fabric.split(level, List.of(scope)), 1, NodeSet.NONE);
     }
 
     private List<ScoredPlacement> roundRobin(List<NodeSet> scopes, int rounds) {

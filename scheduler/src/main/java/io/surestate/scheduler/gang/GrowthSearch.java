@@ -4,7 +4,6 @@ import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
-import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import java.util.ArrayList;
@@ -68,22 +67,19 @@ public final class GrowthSearch {
         }
         List<NodeSet> candidates = List.of(ofGang);
         for (String level : levels) {
-            candidates = candidates.stream()
-                    .flatMap(nodes -> fabric.domains(level, nodes).stream())
-                    .map(FabricDomain::nodes)
-                    .toList();
+            candidates = fabric.split(level, candidates);
         }
         return parts.chooser().holding(group, candidates, request.open().size(), request.gangNodes()).stream()
                 .findFirst()
                 .orElse(NodeSet.NONE);
     }
 
+    /** The outer level comes first. */
     private List<String> requiredLevels(Topology topology) {
-        List<String> levels = new ArrayList<>(
-                GroupRequest.requiredLevels(topology).filter(fabric::knows).toList());
-        // The outer level comes first.
-        Collections.reverse(levels);
-        return levels;
+        return GroupRequest.requiredLevels(topology)
+                .filter(fabric::knows)
+                .toList()
+                .reversed();
     }
 
     private NodeSet bound(NodeSet scope, Topology topology, NodeSet present) {
@@ -131,14 +127,8 @@ public final class GrowthSearch {
                 .mapToInt(node -> fabric.domainOf(level, node))
                 .filter(at -> at >= 0)
                 .forEach(at -> there[at]++);
-        List<NodeSet> ordered = parts.chooser()
-                .holding(
-                        domains.nodes(),
-                        fabric.domains(level, scope).stream()
-                                .map(FabricDomain::nodes)
-                                .toList(),
-                        1,
-                        NodeSet.NONE);
+        List<NodeSet> ordered =
+                parts.chooser().holding(domains.nodes(), fabric.split(level, List.of(scope)), 1, NodeSet.NONE);
         List<ScoredPlacement> placements = new ArrayList<>();
         for (int round = 0; round < Math.max(1, request.topology().getMaxPerDomain()); round++) {
             for (NodeSet nodes : ordered) {

@@ -57,7 +57,7 @@ record JointSearch(SearchParts parts, GangRequest gang) {
         if (domainsMax == 0 || span(tasks) <= domainsMax) {
             return tasks;
         }
-        tasks.ifPresent(this::undo);
+        tasks.ifPresent(parts::undo);
         return Optional.empty();
     }
 
@@ -84,7 +84,7 @@ record JointSearch(SearchParts parts, GangRequest gang) {
         if (first.isEmpty() || span(first) <= 1) {
             return first;
         }
-        first.ifPresent(this::undo);
+        first.ifPresent(parts::undo);
         NodeSet largest = NodeSet.of(DomainRoom.largestFirst(rooms).stream()
                 .limit(span(first) - 1L)
                 .mapToInt(DomainRoom::node)
@@ -103,7 +103,7 @@ record JointSearch(SearchParts parts, GangRequest gang) {
         for (GroupRequest group : groups) {
             Optional<List<TaskPlacement>> tasks = new GroupSearch(parts, gang, group, own).in(scope);
             if (tasks.isEmpty()) {
-                byGroup.values().forEach(this::undo);
+                byGroup.values().forEach(parts::undo);
                 return Optional.empty();
             }
             byGroup.put(group.name(), tasks.get());
@@ -114,9 +114,5 @@ record JointSearch(SearchParts parts, GangRequest gang) {
 
     private int span(Optional<List<TaskPlacement>> tasks) {
         return tasks.map(placed -> gang.span(parts.fabric(), placed)).orElse(Integer.MAX_VALUE);
-    }
-
-    private void undo(List<TaskPlacement> tasks) {
-        parts.placer().undo(tasks.stream().map(TaskPlacement::place).toList());
     }
 }

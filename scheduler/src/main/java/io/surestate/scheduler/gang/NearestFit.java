@@ -16,18 +16,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds the node closest to fitting one more task, for pending reasons. */
-final class NearestFit {
+/**
+ * Finds the node closest to fitting one more task, for pending reasons.
+ *
+ * @param scope has the nodes that are not reserved for others
+ */
+record NearestFit(ClusterCapacity capacity, NodeSet scope) {
     private static final int NAMED_MAX = 5;
-
-    private final ClusterCapacity capacity;
-    private final NodeSet scope;
-
-    /** @param scope has the nodes that are not reserved for others */
-    NearestFit(ClusterCapacity capacity, NodeSet scope) {
-        this.capacity = capacity;
-        this.scope = scope;
-    }
 
     /** Returns the rows that have any capacity. Those of unschedulable nodes have none. */
     private Stream<NodeRow> rows(NodeSet nodes) {
@@ -58,7 +53,9 @@ final class NearestFit {
         List<NodeRow> able = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeRow row = capacity.node(nodes.get(at));
-            if (row.hasAnything() && allow(fixed, row) && (shape.devices().isEmpty() || row.deviceCount() > 0)) {
+            if (row.hasAnything()
+                    && TaskFilter.allAllow(fixed, row)
+                    && (shape.devices().isEmpty() || row.deviceCount() > 0)) {
                 if (couldHold(row, shape)) {
                     able.add(row);
                 } else if (hasVendors(row, shape)) {
@@ -76,7 +73,7 @@ final class NearestFit {
         }
         Shortage nearest = null;
         for (NodeRow row : able.isEmpty() ? there : able) {
-            if (able.isEmpty() || allow(filters, row)) {
+            if (able.isEmpty() || TaskFilter.allAllow(filters, row)) {
                 Shortage shortage = missing.apply(row);
                 nearest = nearest == null || shortage.compareTo(nearest) < 0 ? shortage : nearest;
             }
@@ -84,21 +81,12 @@ final class NearestFit {
         if (nearest != null) {
             return "the next would start with " + nearest.describe();
         }
-        boolean keptOff = rows(NodeSet.range(0, capacity.size()).without(scope)).anyMatch(row -> allow(fixed, row));
+        boolean keptOff =
+                rows(NodeSet.range(0, capacity.size()).without(scope)).anyMatch(row -> TaskFilter.allAllow(fixed, row));
         return keptOff ? "no further node is left for it" : "no further node that it may use is ready";
     }
 
-    /** This and {@link #couldHold} run for every node and every reason, where a stream would cost more than the test. */
-    private static boolean allow(List<TaskFilter> filters, NodeRow row) {
-        for (TaskFilter filter : filters) {
-            if (!filter.allows(row)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Returns whether the node could fit one task if it were empty, ignoring consumables. */
+    /** Returns whether the node could fit one task if it were empty, ignoring consumables. It runs for every node, and so uses no stream. */
     private static boolean couldHold(NodeRow row, Shape shape) {
         if (row.cpuCapacityMilli() < shape.cpuMilli() || row.memoryCapacityBytes() < shape.memoryBytes()) {
             return false;

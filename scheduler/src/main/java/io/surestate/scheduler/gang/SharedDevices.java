@@ -10,16 +10,8 @@ import java.util.stream.IntStream;
  * Checks the capacity for device requests that compete for the same devices, such as 5 and 4 on a node of 8. It checks
  * every subset of the requests, or only the full set if there are many. Pure.
  */
-final class SharedDevices {
+record SharedDevices(NodeRow row, List<DeviceRequirement> lines) {
     private static final int LINES_MAX = 6;
-
-    private final NodeRow row;
-    private final List<DeviceRequirement> lines;
-
-    SharedDevices(NodeRow row, List<DeviceRequirement> lines) {
-        this.row = row;
-        this.lines = lines;
-    }
 
     /** Returns an upper bound on the tasks whose device requests all fit. */
     long tasksThatFit() {
@@ -28,10 +20,7 @@ final class SharedDevices {
 
     /** Returns how many devices are missing for so many tasks. */
     long missing(long tasks) {
-        return Math.max(
-                0,
-                most((needed, free) ->
-                        (tasks * needed - free + DeviceRequirement.WHOLE_MILLI - 1) / DeviceRequirement.WHOLE_MILLI));
+        return Math.max(0, most((needed, free) -> Math.ceilDiv(tasks * needed - free, DeviceRequirement.WHOLE_MILLI)));
     }
 
     /**

@@ -14,7 +14,6 @@ import io.surestate.api.v1.TenantLimits;
 import io.surestate.statemachine.job.limits.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,10 +50,8 @@ public final class ClassAdmission {
 
     /** Returns whether an admitted job is still within the maxima of all its classes, after its amounts have grown. */
     public static boolean allowsSize(ClusterState state, Job job) {
-        return Stream.concat(Stream.of(job), JobClasses.alternatives(job, JobClassLookup.all(state)).stream())
-                .allMatch(one -> JobClassLookup.of(state, one.getSpec()).stream()
-                        .allMatch(rules ->
-                                new ClassCheck(state, one).excess(rules).isEmpty()));
+        return ClassCheck.inEachPartition(state, job)
+                .allMatch(one -> ClassCheck.firstExcess(state, one).isEmpty());
     }
 
     /**

@@ -9,6 +9,7 @@ import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.query.JobClassLookup;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,8 +48,19 @@ final class ClassCheck {
                 .or(() -> excess(one));
     }
 
-    /** Returns the first maximum that the job alone exceeds. */
-    Optional<String> excess(JobClass one) {
+    /** Returns the job as it would be in each of its partitions. */
+    static Stream<Job> inEachPartition(ClusterState state, Job job) {
+        return Stream.concat(Stream.of(job), JobClasses.alternatives(job, JobClassLookup.all(state)).stream());
+    }
+
+    /** Returns the first maximum of any of its classes that the job alone exceeds. */
+    static Optional<String> firstExcess(ClusterState state, Job job) {
+        return JobClassLookup.of(state, job.getSpec()).stream()
+                .flatMap(rules -> new ClassCheck(state, job).excess(rules).stream())
+                .findFirst();
+    }
+
+    private Optional<String> excess(JobClass one) {
         Stream<String> tooLarge = excess(
                 ClassLimit.max(one.getMaxJob().getAmounts(), one.getMaxJob().getNodes()), grant.most(), "maxJob", one);
         // Such a job would wait for ever.

@@ -7,11 +7,9 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.query.JobClassLookup;
 import io.surestate.statemachine.state.query.PoolMembers;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,7 @@ public final class LateSizeCheck {
     /** Returns whether the job has a class, and may get whole nodes of a pool whose hardware is not known yet. */
     public boolean awaitsHardware(Job job) {
         return !JobClasses.of(job.getSpec()).isEmpty()
-                && inEachPartition(job)
+                && ClassCheck.inEachPartition(state, job)
                         .flatMap(one -> one.getSpec().getGroupsList().stream())
                         .filter(TaskGroup::getExclusive)
                         .anyMatch(this::mayGetUnknownNodes);
@@ -37,20 +35,11 @@ public final class LateSizeCheck {
 
     /** Returns the limit that the job exceeds, unless another of its partitions or another region could still run it. */
     public Optional<String> refusal(Job job) {
-        return excess(job)
+        return ClassCheck.firstExcess(state, job)
                 .filter(first -> !JobGates.isRouted(job)
-                        && inEachPartition(job).allMatch(one -> excess(one).isPresent()));
-    }
-
-    private Stream<Job> inEachPartition(Job job) {
-        return Stream.concat(Stream.of(job), JobClasses.alternatives(job, JobClassLookup.all(state)).stream());
-    }
-
-    private Optional<String> excess(Job job) {
-        ClassCheck check = new ClassCheck(state, job);
-        return JobClassLookup.of(state, job.getSpec()).stream()
-                .flatMap(rules -> check.excess(rules).stream())
-                .findFirst();
+                        && ClassCheck.inEachPartition(state, job)
+                                .allMatch(one ->
+                                        ClassCheck.firstExcess(state, one).isPresent()));
     }
 
     private boolean mayGetUnknownNodes(TaskGroup group) {

@@ -17,7 +17,6 @@ import java.util.Set;
 public record JobKind(String tenant, long fingerprint) {
     public static final String LABEL = "surestate.io/kind";
 
-    private static final String SLURM_NAME = "slurm/job-name";
     /** These are the names that sbatch gives to a job without a script file. */
     private static final Set<String> NO_NAME = Set.of("wrap", "sbatch");
 
@@ -36,7 +35,7 @@ public record JobKind(String tenant, long fingerprint) {
         TaskGroup first = job.getSpec().getGroups(0);
         return new JobKind(
                 job.getTenant(),
-                value(job.getSpec().getAnnotationsList(), SLURM_NAME)
+                slurmName(job)
                         .filter(name -> !NO_NAME.contains(name))
                         .map(name -> fingerprint(first, List.of(upTo(name, '('))))
                         .orElseGet(() -> fingerprintOfCommand(first)));
@@ -57,7 +56,12 @@ public record JobKind(String tenant, long fingerprint) {
 
     /** Returns whether sbatch or srun submitted the job. */
     public static boolean isSlurm(Job job) {
-        return value(job.getSpec().getAnnotationsList(), SLURM_NAME).isPresent();
+        return slurmName(job).isPresent();
+    }
+
+    /** Returns the name that sbatch or srun gave the job. */
+    public static Optional<String> slurmName(Job job) {
+        return value(job.getSpec().getAnnotationsList(), "slurm/job-name");
     }
 
     /** Returns the kind of jobs with this value of the label. */
@@ -102,7 +106,8 @@ public record JobKind(String tenant, long fingerprint) {
         return at < 0 ? text : text.substring(0, at);
     }
 
-    private static Optional<String> value(List<Label> labels, String key) {
+    /** Returns the value of a label or annotation. */
+    public static Optional<String> value(List<Label> labels, String key) {
         return labels.stream()
                 .filter(label -> label.getKey().equals(key))
                 .map(Label::getValue)

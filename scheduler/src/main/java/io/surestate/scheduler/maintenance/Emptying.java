@@ -1,10 +1,11 @@
 package io.surestate.scheduler.maintenance;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.surestate.api.v1.Cordon;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.usage.LastEnds;
 import io.surestate.statemachine.state.NodeEntry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -44,15 +45,12 @@ record Emptying(Moment at, Occupancy occupancy, long drainFrom) {
     Map<String, Cordon> cordons(long windowStart) {
         boolean closed = windowStart <= at.now()
                 || occupancy.occupants().stream().anyMatch(one -> one.exit() == Occupancy.Exit.EXTERNAL);
-        Map<String, List<Occupancy.Occupant>> byNode = new TreeMap<>();
-        occupancy
-                .occupants()
-                .forEach(one -> byNode.computeIfAbsent(one.allocation().getNode(), first -> new ArrayList<>())
-                        .add(one));
+        ListMultimap<String, Occupancy.Occupant> byNode =
+                Multimaps.index(occupancy.occupants(), one -> one.allocation().getNode());
         Map<String, Cordon> cordons = new TreeMap<>();
         for (NodeEntry node : occupancy.nodesUp()) {
             String name = node.node().getName();
-            List<Occupancy.Occupant> held = byNode.getOrDefault(name, List.of());
+            List<Occupancy.Occupant> held = byNode.get(name);
             if (!held.isEmpty() && held.stream().allMatch(this::leaves)) {
                 cordons.put(name, drain(node, held));
             } else if ((closed || held.stream().anyMatch(this::leaves))

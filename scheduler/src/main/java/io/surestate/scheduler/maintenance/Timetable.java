@@ -39,7 +39,7 @@ final class Timetable {
         long left = batches.stream()
                 .filter(batch -> batch.getPhase() != BatchPhase.BATCH_PHASE_DONE)
                 .count();
-        long rounds = (left + maintenance.getMaxUnavailable() - 1) / maintenance.getMaxUnavailable();
+        long rounds = Math.ceilDiv(left, maintenance.getMaxUnavailable());
         drainFrom = maintenance.getDeadlineMillis() == 0
                 ? LastEnds.NEVER
                 : Math.max(1, maintenance.getDeadlineMillis() - rounds * (repairMillis + STOP_MILLIS));

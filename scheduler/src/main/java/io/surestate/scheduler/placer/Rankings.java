@@ -3,9 +3,8 @@ package io.surestate.scheduler.placer;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /** An LRU cache of rankings by shape, bounded by the number of scores. Not thread-safe. */
 final class Rankings {
@@ -18,7 +17,7 @@ final class Rankings {
     private final ClusterCapacity capacity;
     private final Policy policy;
     private final Scorer scorer;
-    private final Map<Shape, Ranking> byShape = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<Shape, Ranking> byShape = new LinkedHashMap<>(16, 0.75f, true);
 
     Rankings(ClusterCapacity capacity, Policy policy, Scorer scorer) {
         this.capacity = capacity;
@@ -34,11 +33,9 @@ final class Rankings {
         }
         Ranking made = new Ranking(capacity, scorer, shape, policy.trainingCount());
         byShape.put(shape, made);
-        int shapesMax = Math.max(SHAPES_MIN, Math.min(SHAPES_MAX, SCORES_MAX / Math.max(1, capacity.size())));
-        Iterator<Shape> eldest = byShape.keySet().iterator();
+        int shapesMax = Math.clamp(SCORES_MAX / Math.max(1, capacity.size()), SHAPES_MIN, SHAPES_MAX);
         while (byShape.size() > shapesMax) {
-            eldest.next();
-            eldest.remove();
+            byShape.pollFirstEntry();
         }
         return made;
     }

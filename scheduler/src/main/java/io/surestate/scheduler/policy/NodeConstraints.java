@@ -14,10 +14,8 @@ record NodeConstraints(List<TaskFilter> filters, List<DeviceRequirement> devices
     }
 
     boolean allows(NodeRow node) {
-        for (TaskFilter filter : filters) {
-            if (!filter.allows(node)) {
-                return false;
-            }
+        if (!TaskFilter.allAllow(filters, node)) {
+            return false;
         }
         for (DeviceRequirement request : devices) {
             if (node.deviceClasses().stream().noneMatch(request::accepts)) {

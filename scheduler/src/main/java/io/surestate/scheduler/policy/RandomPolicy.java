@@ -6,12 +6,7 @@ import io.surestate.scheduler.capacity.Shape;
 import java.util.random.RandomGenerator;
 
 /** Chooses any node on which the task fits, each with the same probability. */
-public final class RandomPolicy implements Policy {
-    private final RandomGenerator random;
-
-    public RandomPolicy(RandomGenerator random) {
-        this.random = random;
-    }
+public record RandomPolicy(RandomGenerator random) implements Policy {
 
     /**
      * The greatest of n draws, raised to the n-th power, is distributed like one draw. A node with many choices is

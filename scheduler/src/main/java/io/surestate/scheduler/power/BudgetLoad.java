@@ -3,6 +3,7 @@ package io.surestate.scheduler.power;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.scheduler.gang.Bisection;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
@@ -43,17 +44,10 @@ final class BudgetLoad {
 
     /** Returns the highest level that leaves these watts free, or else the lowest. */
     int level(long freeWatts) {
-        int fits = 0;
-        int tooHigh = CappedTask.LEVELS + 1;
-        while (tooHigh - fits > 1) {
-            int middle = (fits + tooHigh) / 2;
-            if (wattsAt(middle) + budget.load().nominated() + freeWatts <= budget.allocatable()) {
-                fits = middle;
-            } else {
-                tooHigh = middle;
-            }
-        }
-        return fits;
+        return Bisection.last(
+                0,
+                CappedTask.LEVELS + 1,
+                level -> wattsAt(level) + budget.load().nominated() + freeWatts <= budget.allocatable());
     }
 
     /** Returns the movable jobs that have to leave although all caps are at their floors, the youngest first. */

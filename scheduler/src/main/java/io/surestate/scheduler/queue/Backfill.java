@@ -3,49 +3,24 @@ package io.surestate.scheduler.queue;
 /** The backfill rule: which jobs may start while the head of the queue does not fit. */
 public enum Backfill {
     /** No job is backfilled. A head that does not fit stays the head until it starts. */
-    NONE("none", true, Prediction.NONE) {
-        @Override
-        double key(QueueOrder order, QueuedJob job) {
-            return 0;
-        }
-    },
+    NONE("none", true, Prediction.NONE),
     /**
      * Jobs that end before the head's start are backfilled in arrival order. The head and its reservation stay fixed
      * once computed.
      */
-    STRICT("strict", true, Prediction.NONE) {
-        @Override
-        double key(QueueOrder order, QueuedJob job) {
-            return 0;
-        }
-    },
+    STRICT("strict", true, Prediction.NONE),
     /**
      * Jobs that do not delay the head are backfilled in queue order. The head and its reservation are recomputed in
      * each pass.
      */
-    EASY("easy", false, Prediction.NONE) {
-        @Override
-        double key(QueueOrder order, QueuedJob job) {
-            return order.key(job);
-        }
-    },
+    EASY("easy", false, Prediction.NONE),
     /** This works like {@link #EASY}, but backfills the shortest job first. */
-    EASY_SJBF("easy-sjbf", false, Prediction.NONE) {
-        @Override
-        double key(QueueOrder order, QueuedJob job) {
-            return (double) job.predicted();
-        }
-    },
+    EASY_SJBF("easy-sjbf", false, Prediction.NONE),
     /**
      * This works like {@link #EASY_SJBF} with predicted run times, which also tell when running jobs end. A job that
      * outlives its prediction is expected to run for its requested time.
      */
-    EASY_PLUS("easy++", false, Prediction.LAST_TWO) {
-        @Override
-        double key(QueueOrder order, QueuedJob job) {
-            return (double) job.predicted();
-        }
-    };
+    EASY_PLUS("easy++", false, Prediction.LAST_TWO);
 
     private final String label;
     private final boolean headStays;
@@ -78,5 +53,11 @@ public enum Backfill {
     }
 
     /** Returns the sort key for backfill, of which the lowest goes first. */
-    abstract double key(QueueOrder order, QueuedJob job);
+    double key(QueueOrder order, QueuedJob job) {
+        return switch (this) {
+            case NONE, STRICT -> 0;
+            case EASY -> order.key(job);
+            case EASY_SJBF, EASY_PLUS -> (double) job.predicted();
+        };
+    }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -109,7 +110,10 @@ public final class JobQueue {
             return;
         }
         QueuedJob job = entry.job;
-        extract(entry);
+        queueOf(job).remove(entry);
+        if (!entry.started) {
+            sizes.remove(job.processors(), job.predicted());
+        }
         Map<String, TenantQueue> tenants = Objects.requireNonNull(byPriority.get(job.priority()));
         if (queueOf(job).isEmpty()) {
             tenants.remove(job.share());
@@ -174,15 +178,14 @@ public final class JobQueue {
             fixedHead = Optional.empty();
         }
         long overdueBefore = overdueBefore(now);
-        QueueCursor cursor = QueueCursor.inOrder(
-                byPriority.values(),
+        QueueCursor cursor = inOrder(
+                now,
+                fairShare,
                 queue -> queue.withPassing(
                         overdueBefore,
                         now - starvationLimit / PASSING_DIVISOR,
                         passes,
-                        entry -> capacity.skipped(entry.group)),
-                overdueBefore,
-                fairShare);
+                        entry -> capacity.skipped(entry.group)));
         List<Head> heads = new ArrayList<>();
         for (SortedJob entry = cursor.next(); entry != null && capacity.acceptsMore(); entry = cursor.next()) {
             boolean passing = entry.passingIn == passes;
@@ -223,8 +226,12 @@ public final class JobQueue {
             return;
         }
         capacity.beginBackfill();
-        QueueCursor cursor =
-                QueueCursor.forBackfill(byPriority.values(), fairShare, entry -> capacity.skipped(entry.group));
+        QueueCursor cursor = new QueueCursor(
+                byPriority.values(),
+                queue -> queue.inBackfillOrder(entry -> capacity.skipped(entry.group)),
+                Long.MIN_VALUE,
+                fairShare,
+                SortedJob.BY_BACKFILL);
         for (SortedJob entry = cursor.next(); entry != null && more && capacity.acceptsMore(); entry = cursor.next()) {
             QueuedJob job = entry.job;
             offers++;
@@ -253,11 +260,7 @@ public final class JobQueue {
      * @param reordered the number of first jobs for which the visitor may change the shares
      */
     public void visit(long now, Comparator<String> fairShare, int reordered, Consumer<QueuedJob> visitor) {
-        QueueCursor cursor = QueueCursor.inOrder(
-                byPriority.values(),
-                queue -> queue.inOrder(overdueBefore(now), any -> JobRange.NONE),
-                overdueBefore(now),
-                fairShare);
+        QueueCursor cursor = inOrder(now, fairShare, queue -> queue.inOrder(overdueBefore(now), _ -> JobRange.NONE));
         int visited = 0;
         for (SortedJob entry = cursor.next(); entry != null; entry = cursor.next()) {
             visitor.accept(entry.job);
@@ -273,13 +276,12 @@ public final class JobQueue {
      * @param fairShare may change with each job that the visitor takes
      */
     public void offer(long now, Comparator<String> fairShare, Predicate<String> tenants, QueueVisitor visitor) {
-        QueueCursor cursor = QueueCursor.inOrder(
-                byPriority.values(),
+        QueueCursor cursor = inOrder(
+                now,
+                fairShare,
                 queue -> tenants.test(queue.tenant)
                         ? queue.inOrder(overdueBefore(now), entry -> visitor.skipped(entry.group, entry.job.priority()))
-                        : JobCursor.of(List.of()),
-                overdueBefore(now),
-                fairShare);
+                        : JobCursor.of(List.of()));
         for (SortedJob entry = cursor.next(); entry != null && visitor.acceptsMore(); entry = cursor.next()) {
             if (visitor.take(entry.job)) {
                 cursor.reorder();
@@ -297,6 +299,10 @@ public final class JobQueue {
                         .take(each)
                         .forEach(entry -> first.add(entry.job)));
         return first;
+    }
+
+    private QueueCursor inOrder(long now, Comparator<String> fairShare, Function<TenantQueue, JobCursor> jobs) {
+        return new QueueCursor(byPriority.values(), jobs, overdueBefore(now), fairShare, SortedJob.BY_ORDER);
     }
 
     private long overdueBefore(long now) {
@@ -324,13 +330,6 @@ public final class JobQueue {
         entry.orderKey = order.key(entry.job);
         entry.backfillKey = backfill.key(order, entry.job);
         sizes.add(entry.job.processors(), entry.job.predicted());
-    }
-
-    private void extract(SortedJob entry) {
-        queueOf(entry.job).remove(entry);
-        if (!entry.started) {
-            sizes.remove(entry.job.processors(), entry.job.predicted());
-        }
     }
 
     private TenantQueue queueOf(QueuedJob job) {

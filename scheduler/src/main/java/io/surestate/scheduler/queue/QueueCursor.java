@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,12 @@ final class QueueCursor {
     /** The next job of one tenant. */
     private record Position(TenantQueue queue, SortedJob entry, JobCursor rest) {}
 
-    private QueueCursor(
+    /**
+     * @param priorities the queues by tenant, highest priority first
+     * @param jobs the order within a tenant
+     * @param ties the order among tenants whose shares are equal
+     */
+    QueueCursor(
             Collection<Map<String, TenantQueue>> priorities,
             Function<TenantQueue, JobCursor> jobs,
             long overdueBefore,
@@ -38,28 +42,6 @@ final class QueueCursor {
         this.positions = new PriorityQueue<>(Comparator.comparingLong(this::starvingSince)
                 .thenComparing(position -> position.queue().share, fairShare)
                 .thenComparing(Position::entry, ties));
-    }
-
-    /**
-     * Returns a cursor in queue order.
-     *
-     * @param priorities the queues by tenant, highest priority first
-     * @param jobs the order within a tenant
-     */
-    static QueueCursor inOrder(
-            Collection<Map<String, TenantQueue>> priorities,
-            Function<TenantQueue, JobCursor> jobs,
-            long overdueBefore,
-            Comparator<String> fairShare) {
-        return new QueueCursor(priorities, jobs, overdueBefore, fairShare, SortedJob.BY_ORDER);
-    }
-
-    static QueueCursor forBackfill(
-            Collection<Map<String, TenantQueue>> priorities,
-            Comparator<String> fairShare,
-            Function<SortedJob, Predicate<JobRange>> skipped) {
-        return new QueueCursor(
-                priorities, queue -> queue.inBackfillOrder(skipped), Long.MIN_VALUE, fairShare, SortedJob.BY_BACKFILL);
     }
 
     private long starvingSince(Position position) {

@@ -6,47 +6,21 @@ package io.surestate.scheduler.queue;
  */
 public enum QueueOrder {
     /** Jobs start in the order of submission. */
-    FCFS("fcfs") {
-        @Override
-        double key(QueuedJob job) {
-            return 0;
-        }
-    },
+    FCFS("fcfs"),
     /** The job with the shortest requested time starts first. */
-    SJF("sjf") {
-        @Override
-        double key(QueuedJob job) {
-            return (double) job.requested();
-        }
-    },
+    SJF("sjf"),
     /** The published learned formula F1 prefers jobs that are small, short and old. */
-    F1("f1") {
-        @Override
-        double key(QueuedJob job) {
-            return Math.log10((double) Math.max(1, job.requested())) * job.processors()
-                    + F1_AGE_WEIGHT * Math.log10((double) Math.max(1, job.submitted()));
-        }
-    },
+    F1("f1"),
     /**
      * The job with the smallest product of processors and requested time starts first. One that has waited for a day
      * precedes all others.
      */
-    AREA("area", Prediction.NONE, 24) {
-        @Override
-        double key(QueuedJob job) {
-            return area(job);
-        }
-    },
+    AREA("area", Prediction.NONE, 24),
     /**
      * The job with the smallest product of processors and predicted time starts first. One that has waited for a day
      * and a half precedes all others.
      */
-    AREA_LEARNED("area-learned", Prediction.MEDIAN_RATIO, 36) {
-        @Override
-        double key(QueuedJob job) {
-            return area(job);
-        }
-    };
+    AREA_LEARNED("area-learned", Prediction.MEDIAN_RATIO, 36);
 
     private static final double F1_AGE_WEIGHT = 870;
     private static final long HOUR_SECONDS = 3_600;
@@ -83,10 +57,15 @@ public enum QueueOrder {
     }
 
     /** Returns the sort key, of which the lowest goes first. */
-    abstract double key(QueuedJob job);
-
-    /** Jobs without a time limit follow all others, in order of arrival. */
-    private static double area(QueuedJob job) {
-        return job.hasLimit() ? (double) job.predicted() * job.processors() : Double.MAX_VALUE;
+    double key(QueuedJob job) {
+        return switch (this) {
+            case FCFS -> 0;
+            case SJF -> (double) job.requested();
+            case F1 ->
+                Math.log10((double) Math.max(1, job.requested())) * job.processors()
+                        + F1_AGE_WEIGHT * Math.log10((double) Math.max(1, job.submitted()));
+            // Jobs without a time limit follow all others, in order of arrival.
+            case AREA, AREA_LEARNED -> job.hasLimit() ? (double) job.predicted() * job.processors() : Double.MAX_VALUE;
+        };
     }
 }

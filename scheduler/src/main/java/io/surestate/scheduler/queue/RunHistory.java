@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Keeps the newest {@value #KEPT} ratios of actual to requested run time for each tenant, user, kind of job and
@@ -89,19 +89,18 @@ public final class RunHistory {
 
     /** Keeps a ring buffer for each key, with the least recently updated first. */
     private static final class Rings<K> {
-        private final Map<K, Ring> rings = new LinkedHashMap<>();
+        private final SequencedMap<K, Ring> rings = new LinkedHashMap<>();
 
         Optional<Ring> get(K key) {
             return Optional.ofNullable(rings.get(key));
         }
 
         void push(K key, double value) {
-            Ring known = rings.remove(key);
-            Ring ring = known == null ? new Ring() : known;
+            Ring ring = rings.computeIfAbsent(key, _ -> new Ring());
             ring.push(value);
-            rings.put(key, ring);
+            rings.putLast(key, ring);
             if (rings.size() > SchedulingLimits.RUN_KINDS_MAX) {
-                rings.remove(rings.keySet().iterator().next());
+                rings.pollFirstEntry();
             }
         }
     }

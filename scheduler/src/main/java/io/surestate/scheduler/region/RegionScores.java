@@ -73,7 +73,7 @@ public final class RegionScores {
             return offer.setRefusal(refusal.substring(0, Math.min(refusal.length(), ApiLimits.REASON_CHARS_MAX)))
                     .build();
         }
-        long wait = Math.max(0, Math.min(WAIT_MILLIS_MAX, estimate.answer().getWaitMillis()));
+        long wait = Math.clamp(estimate.answer().getWaitMillis(), 0, WAIT_MILLIS_MAX);
         long transfer = job.getDataList().stream()
                 .filter(data -> !data.getRegion().equals(offer.getRegion()))
                 .mapToLong(data -> transferMillis(

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.rule;
 
+import com.google.common.collect.Maps;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.RuleWeight;
 import java.util.Collections;
@@ -17,11 +18,8 @@ import java.util.Set;
 public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices, BandwidthOrder bandwidth) {
     public Weights {
         EnumMap<Rule, Integer> counting = new EnumMap<>(Rule.class);
-        byRule.forEach((rule, weight) -> {
-            if (weight > 0) {
-                counting.put(rule, weight);
-            }
-        });
+        counting.putAll(byRule);
+        counting.values().removeIf(weight -> weight <= 0);
         byRule = Collections.unmodifiableMap(counting);
     }
 
@@ -52,13 +50,7 @@ public record Weights(Map<Rule, Integer> byRule, boolean nearWithDevices, Bandwi
 
     /** Returns only what ranks single nodes: the weights of pressure, and the order of bandwidth. */
     public Weights ofPressure() {
-        EnumMap<Rule, Integer> pressure = new EnumMap<>(Rule.class);
-        byRule.forEach((rule, weight) -> {
-            if (rule.isPressure()) {
-                pressure.put(rule, weight);
-            }
-        });
-        return new Weights(pressure, false, bandwidth);
+        return new Weights(Maps.filterKeys(byRule, Rule::isPressure), false, bandwidth);
     }
 
     /** Returns the penalty of a node with these pressure signals. */

@@ -154,8 +154,7 @@ public final class ServicePlanner {
         int tasks = version.getTemplate().getGroupsList().stream()
                 .mapToInt(TaskGroup::getCount)
                 .sum();
-        return Math.max(
-                1, Math.min(ServiceLimits.SUBMISSIONS_MAX, ServiceLimits.TASKS_PER_STEP_MAX / Math.max(1, tasks)));
+        return Math.clamp(ServiceLimits.TASKS_PER_STEP_MAX / Math.max(1, tasks), 1, ServiceLimits.SUBMISSIONS_MAX);
     }
 
     private static boolean isDue(ServiceStep step, boolean evenForMessages) {

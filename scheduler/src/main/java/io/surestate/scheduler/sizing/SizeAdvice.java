@@ -1,5 +1,7 @@
 package io.surestate.scheduler.sizing;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
@@ -10,9 +12,7 @@ import io.surestate.api.v1.TaskSize;
 import io.surestate.scheduler.learning.JobKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -29,13 +29,11 @@ public final class SizeAdvice {
     /** Returns one report for each group, from the tasks of the job's current or last attempt. */
     public static List<SizeReport> report(SizeModel model, SizeLimits limits, Job job, List<Task> tasks) {
         JobKind kind = JobKind.of(job);
-        Map<String, List<Task>> byGroup = new TreeMap<>();
-        tasks.forEach(task -> byGroup.computeIfAbsent(task.getGroup(), group -> new ArrayList<>())
-                .add(task));
+        ListMultimap<String, Task> byGroup = Multimaps.index(tasks, Task::getGroup);
         List<SizeReport> reports = new ArrayList<>();
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             TaskSize requested = TaskSizes.requested(group);
-            List<Task> own = byGroup.getOrDefault(group.getName(), List.of());
+            List<Task> own = byGroup.get(group.getName());
             SizeReport.Builder report = SizeReport.newBuilder()
                     .setGroup(group.getName())
                     .setRequested(requested)

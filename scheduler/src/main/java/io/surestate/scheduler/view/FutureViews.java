@@ -111,12 +111,7 @@ public final class FutureViews {
         nodes = Arrays.copyOf(found, count);
         unchanged = Arrays.copyOf(offers, count);
         positions = known != null && sameNames && count == knownCount ? known.positions : positions(nodes);
-        this.planned.forEach((node, added) -> Optional.ofNullable(positions.get(node))
-                .ifPresent(at -> {
-                    nodes[at] = nodes[at].with(added, List.of());
-                    unchanged[at] = nodes[at].unchanged();
-                    reusable[at] = null;
-                }));
+        this.planned.forEach((node, added) -> change(node, added, List.of()));
     }
 
     /** Makes all later views count these allocations as made, and those as ended. */
@@ -128,16 +123,19 @@ public final class FutureViews {
         Stream.concat(made.stream(), ended.stream())
                 .map(Allocation::getNode)
                 .distinct()
-                .forEach(node -> {
-                    Integer at = positions.get(node);
-                    if (at != null) {
-                        nodes[at] = nodes[at].with(
-                                List.copyOf(planned.getOrDefault(node, List.of())),
-                                endedIds.getOrDefault(node, List.of()));
-                        unchanged[at] = nodes[at].unchanged();
-                        reusable[at] = null;
-                    }
-                });
+                .forEach(node -> change(
+                        node,
+                        List.copyOf(planned.getOrDefault(node, List.of())),
+                        endedIds.getOrDefault(node, List.of())));
+    }
+
+    private void change(String node, List<Allocation> added, List<String> ended) {
+        Integer at = positions.get(node);
+        if (at != null) {
+            nodes[at] = nodes[at].with(added, ended);
+            unchanged[at] = nodes[at].unchanged();
+            reusable[at] = null;
+        }
     }
 
     private static Map<String, List<String>> idsByNode(Collection<Allocation> allocations) {

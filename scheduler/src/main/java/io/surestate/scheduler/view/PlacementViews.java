@@ -13,6 +13,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DomainOffers;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rule;
@@ -42,8 +43,19 @@ public final class PlacementViews {
 
     private PlacementViews() {}
 
-    private static ClusterConsumables consumables(ClusterState state, Amounts free) {
-        return ClusterConsumables.of(state.consumables().offered(free));
+    private static PlacementView view(
+            ClusterState state,
+            List<NodeOffer> offers,
+            Amounts consumables,
+            Reserved reserved,
+            Optional<DomainOffers> domains) {
+        return new PlacementView(
+                state.revision(),
+                offers,
+                ClusterConsumables.of(state.consumables().offered(consumables)),
+                reserved,
+                rules(state),
+                domains);
     }
 
     static Rules rules(ClusterState state) {
@@ -63,13 +75,7 @@ public final class PlacementViews {
 
     /** Works like {@link #of}, for a caller that caches the {@link #offer} of each node. */
     public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers, Reserved reserved) {
-        return new PlacementView(
-                state.revision(),
-                offers,
-                consumables(state, state.consumables().free()),
-                reserved,
-                rules(state),
-                DomainViews.of(state, DomainAmount::free));
+        return view(state, offers, state.consumables().free(), reserved, DomainViews.of(state, DomainAmount::free));
     }
 
     /** Returns a view of all registered nodes, and of those that pools may start, as if they were empty and ready. */
@@ -91,18 +97,17 @@ public final class PlacementViews {
     private static PlacementView empty(ClusterState state, UnaryOperator<NodeSpec> assumed) {
         Set<String> startable = PoolMembers.startable(state);
         ExpectedNodes expected = new ExpectedNodes(state);
-        return new PlacementView(
-                state.revision(),
-                state.nodes().stream()
-                        .filter(entry -> entry.registered()
-                                || startable.contains(entry.node().getName()))
-                        .map(expected::declared)
-                        .map(entry ->
-                                emptyOffer(entry, assumed.apply(entry.node().getSpec())))
-                        .toList(),
-                consumables(state, state.consumables().capacity()),
+        List<NodeOffer> offers = state.nodes().stream()
+                .filter(entry ->
+                        entry.registered() || startable.contains(entry.node().getName()))
+                .map(expected::declared)
+                .map(entry -> emptyOffer(entry, assumed.apply(entry.node().getSpec())))
+                .toList();
+        return view(
+                state,
+                offers,
+                state.consumables().capacity(),
                 Reserved.NOTHING,
-                rules(state),
                 DomainViews.ofHardware(state, expected));
     }
 
@@ -129,23 +134,24 @@ public final class PlacementViews {
     }
 
     private static NodeOffer emptied(ClusterState state, NodeEntry entry) {
-        Node node = entry.node();
         List<Allocation> staying = entry.allocations().stream()
                 .filter(allocation -> !ends(state, allocation))
                 .toList();
-        int quarters = quartersHeld(entry);
-        return new NodeOffer(
-                node.getName(),
-                List.of(
-                        node.getSpec(),
-                        node.getStatus().getQuarantinedList(),
-                        entry.attested(),
-                        entry.deviceConditions(),
-                        RdmaConditions.isDegraded(node.getStatus()),
-                        quarters,
-                        staying),
-                node.getSpec().getDomainsList(),
-                () -> row(entry, entry.usableBeside(staying)).penalty(quarters).build());
+        return hardwareOffer(entry, staying, quartersHeld(entry));
+    }
+
+    /** Returns an offer whose version ignores the node's other allocations, so that its row is reused while they come and go. */
+    private static NodeOffer hardwareOffer(NodeEntry entry, List<Allocation> staying, int penalty) {
+        Node node = entry.node();
+        List<Object> version = List.of(
+                node.getSpec(),
+                node.getStatus().getQuarantinedList(),
+                entry.attested(),
+                entry.deviceConditions(),
+                RdmaConditions.isDegraded(node.getStatus()),
+                penalty,
+                staying);
+        return offerBeside(entry, version, staying, penalty);
     }
 
     /**
@@ -156,39 +162,20 @@ public final class PlacementViews {
         return ofSchedulable(
                 state,
                 state.nodes().stream(),
-                PlacementViews::usableOffer,
+                entry -> hardwareOffer(entry, List.of(), 0),
                 state.consumables().capacity());
-    }
-
-    private static NodeOffer usableOffer(NodeEntry entry) {
-        Node node = entry.node();
-        return new NodeOffer(
-                node.getName(),
-                List.of(
-                        node.getSpec(),
-                        node.getStatus().getQuarantinedList(),
-                        entry.attested(),
-                        entry.deviceConditions(),
-                        RdmaConditions.isDegraded(node.getStatus())),
-                node.getSpec().getDomainsList(),
-                () -> row(entry, entry.usableBeside(List.of())).build());
     }
 
     /** Dormant members of pools count too: they are started for whoever needs them. */
     private static PlacementView ofSchedulable(
             ClusterState state, Stream<NodeEntry> nodes, Function<NodeEntry, NodeOffer> offer, Amounts consumables) {
         Set<String> dormant = PoolMembers.dormant(state);
-        return new PlacementView(
-                state.revision(),
-                nodes.filter(entry -> entry.schedulable()
-                                || dormant.contains(entry.node().getName()))
-                        .map(new ExpectedNodes(state)::next)
-                        .map(offer)
-                        .toList(),
-                consumables(state, consumables),
-                Reserved.NOTHING,
-                rules(state),
-                DomainViews.of(state, amount -> amount.beside(0)));
+        List<NodeOffer> offers = nodes.filter(entry ->
+                        entry.schedulable() || dormant.contains(entry.node().getName()))
+                .map(new ExpectedNodes(state)::next)
+                .map(offer)
+                .toList();
+        return view(state, offers, consumables, Reserved.NOTHING, DomainViews.of(state, amount -> amount.beside(0)));
     }
 
     /** Returns whether the allocation will end by itself. Services, replicas of any type and named allocations may never do so. */
@@ -225,31 +212,24 @@ public final class PlacementViews {
                 .map(name -> state.node(name).orElseThrow().node().getSpec().getDomainsList())
                 .filter(path -> !path.isEmpty())
                 .forEach(own::add);
-        return new PlacementView(
-                state.revision(),
-                state.nodes().stream()
-                        .filter(NodeEntry::schedulable)
-                        .map(entry -> Optional.ofNullable(
-                                        allocations.get(entry.node().getName()))
-                                .map(left -> offer(entry, telemetry, uid, entry.freeWithout(left)))
-                                .orElseGet(() -> offer(
-                                        entry,
-                                        telemetry,
-                                        own.contains(entry.node().getSpec().getDomainsList()) ? uid : "",
-                                        entry.free())))
-                        .toList(),
-                consumables(
-                        state,
-                        state.consumables()
-                                .freeWithout(allocations.values().stream()
-                                        .flatMap(List::stream)
-                                        .toList())),
+        List<NodeOffer> offers = new ArrayList<>();
+        for (NodeEntry entry : state.nodes()) {
+            if (entry.schedulable()) {
+                List<Allocation> left = allocations.get(entry.node().getName());
+                boolean near =
+                        left != null || own.contains(entry.node().getSpec().getDomainsList());
+                offers.add(offer(
+                        entry, telemetry, near ? uid : "", left == null ? entry.free() : entry.freeWithout(left)));
+            }
+        }
+        List<Allocation> all =
+                allocations.values().stream().flatMap(List::stream).toList();
+        return view(
+                state,
+                offers,
+                state.consumables().freeWithout(all),
                 reserved,
-                rules(state),
-                DomainViews.after(
-                        state,
-                        allocations.values().stream().flatMap(List::stream).toList(),
-                        List.of()));
+                DomainViews.after(state, all, List.of()));
     }
 
     /**
@@ -294,22 +274,20 @@ public final class PlacementViews {
     }
 
     static NodeOffer offerOnceBooted(NodeEntry entry, int penalty) {
-        return new NodeOffer(
-                entry.node().getName(),
-                List.of(entry.node(), penalty),
-                entry.node().getSpec().getDomainsList(),
-                () -> row(entry, entry.usableBeside(List.of())).penalty(penalty).build());
+        return offerBeside(entry, List.of(entry.node(), penalty), List.of(), penalty);
     }
 
     /** Returns the offer of a node on which only these allocations remain. It is chosen like a node that is starting. */
     public static NodeOffer offerBeside(NodeEntry entry, List<Allocation> staying) {
+        return offerBeside(entry, List.of(entry, staying), staying, DORMANT_PENALTY);
+    }
+
+    private static NodeOffer offerBeside(NodeEntry entry, Object version, List<Allocation> staying, int penalty) {
         return new NodeOffer(
                 entry.node().getName(),
-                List.of(entry, staying),
+                version,
                 entry.node().getSpec().getDomainsList(),
-                () -> row(entry, entry.usableBeside(staying))
-                        .penalty(DORMANT_PENALTY)
-                        .build());
+                () -> row(entry, entry.usableBeside(staying)).penalty(penalty).build());
     }
 
     private static NodeOffer emptyOffer(NodeEntry entry, NodeSpec spec) {

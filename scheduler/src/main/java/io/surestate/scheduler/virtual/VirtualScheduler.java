@@ -5,7 +5,6 @@ import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.view.NodeSignals;
-import io.surestate.statemachine.state.ClusterState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -91,18 +90,9 @@ public final class VirtualScheduler {
 
     /** Returns the jobs that a plan evicts, before it is committed. */
     public Collection<Job> victims(Plan plan) {
-        ClusterState state = cluster.state();
-        Map<String, Job> victims = new TreeMap<>();
-        plan.getGangsList().stream()
-                .flatMap(gang -> gang.getEvictionsList().stream())
-                .flatMap(eviction ->
-                        state
-                                .allocation(
-                                        eviction.getAllocation().getNode(),
-                                        eviction.getAllocation().getId())
-                                .stream())
-                .flatMap(allocation -> state.job(allocation.getTask().getJobUid()).stream())
-                .forEach(entry -> victims.put(entry.job().getUid(), entry.job()));
-        return victims.values();
+        return cluster.victims(plan.getGangsList()).stream()
+                .flatMap(uid -> cluster.state().job(uid).stream())
+                .map(entry -> entry.job())
+                .toList();
     }
 }
