@@ -59,7 +59,7 @@ final class FutureNode {
     FutureNode with(List<Allocation> added, List<String> ended) {
         Set<String> all = new TreeSet<>(gone);
         all.addAll(ended);
-        return new FutureNode(entry, added, all, freeFirst);
+        return new FutureNode(entry, List.copyOf(added), all, freeFirst);
     }
 
     String name() {

@@ -5,7 +5,6 @@ import io.surestate.api.v1.Domain;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
@@ -123,10 +122,8 @@ public final class FutureViews {
         Stream.concat(made.stream(), ended.stream())
                 .map(Allocation::getNode)
                 .distinct()
-                .forEach(node -> change(
-                        node,
-                        List.copyOf(planned.getOrDefault(node, List.of())),
-                        endedIds.getOrDefault(node, List.of())));
+                .forEach(node ->
+                        change(node, planned.getOrDefault(node, List.of()), endedIds.getOrDefault(node, List.of())));
     }
 
     private void change(String node, List<Allocation> added, List<String> ended) {
@@ -279,7 +276,6 @@ public final class FutureViews {
                 state.revision(),
                 Arrays.asList(offers),
                 consumables(ended),
-                Reserved.NOTHING,
                 PlacementViews.rules(state),
                 DomainViews.after(
                         state,

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +45,25 @@ class FutureViewsTest {
                         new PendingGang("next", 1, 1, spec),
                         ends(cluster.state())))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aNodeWithPlannedAllocationsShowsAFurtherOne() {
+        TestCluster cluster = new TestCluster().nodes(1, "h", 8);
+        ClusterState empty = cluster.state();
+        List.of("a", "b").forEach(name -> cluster.run(TestCluster.job("t", name, 1, 4, 0)));
+        List<Supplier<List<Allocation>>> halves = ends(cluster.state());
+        FutureViews views = new FutureViews(empty, halves.get(0).get(), true);
+        PendingGang next = new PendingGang(
+                "next", 1, 1, TestCluster.job("t", "next", 1, 4, 0).getSpec());
+        DefaultScheduler scheduler = DefaultScheduler.probing();
+        assertThat(scheduler.show(views.after(List.of())).probe(next, NodeScope.ALL))
+                .isNotEmpty();
+
+        views.commit(halves.get(1).get(), List.of());
+
+        assertThat(scheduler.show(views.after(List.of())).probe(next, NodeScope.ALL))
+                .isEmpty();
     }
 
     @Property(tries = 40, seed = "20270103")
