@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * The default scheduler: places gangs in the given order by policy and topology, each with at least its minimum size or
  * not at all, and grows running gangs. Caches rows between views and refreshes only changed nodes. Not thread-safe.
  */
-public final class DefaultScheduler implements Scheduler {
+public final class DefaultScheduler {
     private final String name;
     private final CapacityCache rows;
     private final RecentRequests recent = new RecentRequests();
@@ -64,21 +64,20 @@ public final class DefaultScheduler implements Scheduler {
                 Names.SCHEDULER_DEFAULT, new Policies().named("bestfit").orElseThrow(), () -> 0);
     }
 
-    @Override
+    /** Makes a whole plan, in which each gang is placed whole or not at all. */
     public Schedule place(PlacementView view, List<PendingGang> gangs) {
         show(view);
         Plan.Builder plan = Plan.newBuilder()
                 .setScheduler(name)
                 .setSeenRevision(view.revision())
                 .setMode(PlanMode.PLAN_MODE_PER_GROUP);
-        NodeScope unreserved = NodeScope.ALL.without(view.reserved());
+
         Map<String, String> reasons = new LinkedHashMap<>();
         for (PendingGang gang : gangs) {
-            NodeScope scope = gang.mayUseReservation() ? NodeScope.ALL : unreserved;
-            Optional<GangPlacement> placed = take(gang, scope);
+            Optional<GangPlacement> placed = take(gang, NodeScope.ALL);
             placed.ifPresent(plan::addGangs);
             if (placed.isEmpty() && gang.joined().isEmpty()) {
-                reasons.put(gang.jobUid(), reason(gang, scope));
+                reasons.put(gang.jobUid(), reason(gang, NodeScope.ALL));
             }
         }
         return new Schedule(plan.build(), reasons);

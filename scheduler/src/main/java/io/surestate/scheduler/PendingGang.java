@@ -13,7 +13,6 @@ import java.util.Set;
  *
  * @param variants alternative requests; the first that fits is placed
  * @param joined its allocated tasks and spares; empty for a pending gang
- * @param mayUseReservation whether it may use the backfill reservation
  * @param avoided nodes on which it has failed
  * @param domainsMax the most innermost domains on which it starts, or 0 for any number
  */
@@ -23,7 +22,7 @@ public record PendingGang(
         int attempt,
         List<JobSpec> variants,
         List<Joined> joined,
-        boolean mayUseReservation,
+
         AvoidedNodes avoided,
         int domainsMax) {
     public PendingGang {
@@ -38,45 +37,38 @@ public record PendingGang(
             int attempt,
             List<JobSpec> variants,
             List<Joined> joined,
-            boolean mayUseReservation,
             AvoidedNodes avoided) {
-        this(jobUid, generation, attempt, variants, joined, mayUseReservation, avoided, 0);
+        this(jobUid, generation, attempt, variants, joined, avoided, 0);
     }
 
     /** Creates a gang that avoids no node. */
-    public PendingGang(
-            String jobUid,
-            long generation,
-            int attempt,
-            List<JobSpec> variants,
-            List<Joined> joined,
-            boolean mayUseReservation) {
-        this(jobUid, generation, attempt, variants, joined, mayUseReservation, AvoidedNodes.NONE);
+    public PendingGang(String jobUid, long generation, int attempt, List<JobSpec> variants, List<Joined> joined) {
+        this(jobUid, generation, attempt, variants, joined, AvoidedNodes.NONE);
     }
 
     /** Creates a gang that has no allocations yet. */
     public PendingGang(String jobUid, long generation, int attempt, JobSpec spec) {
-        this(jobUid, generation, attempt, List.of(spec), List.of(), true);
+        this(jobUid, generation, attempt, List.of(spec), List.of());
     }
 
     /** Returns a copy with other alternatives. */
     public PendingGang withVariants(List<JobSpec> others) {
-        return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided, domainsMax);
+        return new PendingGang(jobUid, generation, attempt, others, joined, avoided, domainsMax);
     }
 
     /** Returns a copy in which these tasks and spares have joined. */
     public PendingGang withJoined(List<Joined> others) {
-        return new PendingGang(jobUid, generation, attempt, variants, others, mayUseReservation, avoided, domainsMax);
+        return new PendingGang(jobUid, generation, attempt, variants, others, avoided, domainsMax);
     }
 
     /** Returns a copy that avoids these nodes instead. */
     public PendingGang avoiding(AvoidedNodes nodes) {
-        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes, domainsMax);
+        return new PendingGang(jobUid, generation, attempt, variants, joined, nodes, domainsMax);
     }
 
     /** Returns a copy with another limit on its domains. */
     public PendingGang withDomainsMax(int domains) {
-        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, avoided, domains);
+        return new PendingGang(jobUid, generation, attempt, variants, joined, avoided, domains);
     }
 
     /** Returns how many tasks and spares the gang asks for. */

@@ -19,7 +19,6 @@ import java.util.function.Supplier;
  *
  * @param nodes the nodes, whose names are distinct
  * @param consumables cluster-wide consumable resources
- * @param reserved what only gangs that {@link PendingGang#mayUseReservation} may use
  * @param rules the default placement rules of each job type
  * @param domains the power budgets and fabric pools, or empty if they limit nothing
  */
@@ -27,7 +26,7 @@ public record PlacementView(
         long revision,
         List<NodeOffer> nodes,
         ClusterConsumables consumables,
-        Reserved reserved,
+
         Rules rules,
         Optional<DomainOffers> domains) {
     /** The nodes and resources of a backfill reservation, by name. Immutable. */
@@ -45,12 +44,12 @@ public record PlacementView(
     }
 
     public PlacementView withDomains(Optional<DomainOffers> offers) {
-        return new PlacementView(revision, nodes, consumables, reserved, rules, offers);
+        return new PlacementView(revision, nodes, consumables, rules, offers);
     }
 
-    /** Creates a view without a reservation or cluster-wide resources. */
+    /** Creates a view without cluster-wide resources. */
     public PlacementView(long revision, List<NodeOffer> nodes) {
-        this(revision, nodes, ClusterConsumables.NONE, Reserved.NOTHING, Rules.STANDARD, Optional.empty());
+        this(revision, nodes, ClusterConsumables.NONE, Rules.STANDARD, Optional.empty());
     }
 
     /**
@@ -58,7 +57,7 @@ public record PlacementView(
      *
      * @param version equals that in an earlier view only if the node has not changed, in which case its row is reused
      * @param domains the node's topology domains, outermost first
-     * @param row makes a new row each time, and is called only during {@link Scheduler#place}
+     * @param row makes a new row each time, and is called only during {@link DefaultScheduler#show}
      * @param telemetry what is recorded with placements on the node, or the default instance if it is unknown
      */
     public record NodeOffer(

@@ -63,7 +63,7 @@ class GrowthRequestsTest {
                 .mapToObj(at -> node(at, IntStream.of(full).anyMatch(taken -> taken == at)))
                 .toList();
         Schedule schedule = scheduler.place(
-                new PlacementView(1, nodes), List.of(new PendingGang("j", 1, 1, List.of(spec), joined, true)));
+                new PlacementView(1, nodes), List.of(new PendingGang("j", 1, 1, List.of(spec), joined)));
         return schedule.plan().getGangsList().stream()
                 .flatMap(gang -> gang.getPlacementsList().stream())
                 .map(GrowthRequestsTest::words)

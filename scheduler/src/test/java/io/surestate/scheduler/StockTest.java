@@ -31,7 +31,7 @@ class StockTest {
 
     @Test
     void gangsGetWhatThereIsOneAfterAnotherAndTheReasonNamesWhatIsFree() {
-        Schedule schedule = scheduler.place(view(5, Reserved.NOTHING), List.of(gang("a", 3, 3), gang("b", 3, 3)));
+        Schedule schedule = scheduler.place(view(5), List.of(gang("a", 3, 3), gang("b", 3, 3)));
         assertThat(schedule.plan().getGangsList()).extracting("jobUid").containsExactly("a");
         assertThat(schedule.plan().getGangs(0).getPlacementsList())
                 .extracting(Placement::getClaim)
@@ -41,7 +41,7 @@ class StockTest {
 
     @Test
     void anElasticGangStartsWithAsManyTasksAsThereAreLicencesFor() {
-        Schedule schedule = scheduler.place(view(5, Reserved.NOTHING), List.of(gang("a", 2, 8)));
+        Schedule schedule = scheduler.place(view(5), List.of(gang("a", 2, 8)));
         assertThat(schedule.plan().getGangs(0).getPlacementsCount()).isEqualTo(5);
     }
 
@@ -52,9 +52,8 @@ class StockTest {
                 1,
                 1,
                 gang("a", 2, 8).variants(),
-                List.of(new Joined("w", 0, "n0", List.of(), Set.of()), new Joined("w", 1, "n0", List.of(), Set.of())),
-                true);
-        Schedule schedule = scheduler.place(view(3, Reserved.NOTHING), List.of(more));
+                List.of(new Joined("w", 0, "n0", List.of(), Set.of()), new Joined("w", 1, "n0", List.of(), Set.of())));
+        Schedule schedule = scheduler.place(view(3), List.of(more));
         assertThat(schedule.plan().getGangs(0).getPlacementsList())
                 .extracting(Placement::getIndex)
                 .containsExactly(2, 3, 4);
@@ -62,16 +61,15 @@ class StockTest {
 
     @Test
     void whatIsKeptForOneGangIsNotForOthers() {
-        PendingGang behind = new PendingGang("b", 1, 1, gang("b", 1, 1).variants(), List.of(), false);
-        Schedule schedule =
-                scheduler.place(view(5, new Reserved(Set.of(), Set.of(ANSYS))), List.of(behind, gang("a", 1, 1)));
-        assertThat(schedule.plan().getGangsList()).extracting("jobUid").containsExactly("a");
-        assertThat(schedule.reasons()).containsKey("b");
+        scheduler.show(view(5));
+        assertThat(scheduler.take(gang("b", 1, 1), NodeScope.ALL.without(new Reserved(Set.of(), Set.of(ANSYS)))))
+                .isEmpty();
+        assertThat(scheduler.take(gang("a", 1, 1), NodeScope.ALL)).isPresent();
     }
 
     @Test
     void whereNodesAreMissingTooTheReasonNamesBoth() {
-        Schedule schedule = scheduler.place(view(1, Reserved.NOTHING), List.of(gang("a", 30, 30)));
+        Schedule schedule = scheduler.place(view(1), List.of(gang("a", 30, 30)));
         assertThat(schedule.reasons().get("a"))
                 .startsWith("licenses/ansys: 30 (free: 1 of 20); group w: 16 of 30 tasks fit");
     }
@@ -85,11 +83,7 @@ class StockTest {
                 .build();
         PendingGang huge =
                 new PendingGang("a", 1, 1, JobSpec.newBuilder().addGroups(group).build());
-        assertThat(scheduler
-                        .place(view(5, Reserved.NOTHING), List.of(huge))
-                        .reasons()
-                        .get("a"))
-                .startsWith("licenses/ansys: ");
+        assertThat(scheduler.place(view(5), List.of(huge)).reasons().get("a")).startsWith("licenses/ansys: ");
     }
 
     private static Countable licenses(long amount) {
@@ -106,7 +100,7 @@ class StockTest {
         return new PendingGang(uid, 1, 1, JobSpec.newBuilder().addGroups(group).build());
     }
 
-    private static PlacementView view(long free, Reserved kept) {
+    private static PlacementView view(long free) {
         List<NodeOffer> nodes = List.of(node("n0"), node("n1"));
         ClusterConsumables consumables = ClusterConsumables.of(List.of(CountableUse.newBuilder()
                 .setName(ANSYS)
@@ -114,7 +108,7 @@ class StockTest {
                 .setHeld(20 - free)
                 .setFree(free)
                 .build()));
-        return new PlacementView(1, nodes, consumables, kept, Rules.STANDARD, Optional.empty());
+        return new PlacementView(1, nodes, consumables, Rules.STANDARD, Optional.empty());
     }
 
     private static NodeOffer node(String name) {

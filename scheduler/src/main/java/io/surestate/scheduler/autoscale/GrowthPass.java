@@ -20,7 +20,6 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.DomainAccount;
@@ -214,7 +213,7 @@ final class GrowthPass {
                 offers.add(PlacementViews.dormantOffer(expected.next(entry), rank));
             }
         }
-        return PlacementViews.ofOffers(state, offers, Reserved.NOTHING);
+        return PlacementViews.ofOffers(state, offers);
     }
 
     private void countUsage() {
@@ -340,7 +339,6 @@ final class GrowthPass {
                 1,
                 state.accelerators().alternatives(JobFacts.toPlace(job)),
                 List.of(),
-                true,
                 AvoidedNodes.NONE
                         .withOversized(JobGrant.of(state, job).oversized())
                         .withFiles(fileSystems.filterFor(job))

@@ -5,7 +5,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
@@ -59,7 +58,7 @@ record BrokenGangMove(UsageTracker tracker, DefaultScheduler scheduler) {
         return Stream.of(open.windowsAhead(entry.job()), List.<Window>of())
                 .distinct()
                 .flatMap(avoided -> {
-                    scheduler.show(PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry));
+                    scheduler.show(PlacementViews.without(state, signals, entry));
                     return open
                             .placeOutside(avoided, scheduler, Claimant.moving(tracker, entry.job()), usage.overlay())
                             .placement()

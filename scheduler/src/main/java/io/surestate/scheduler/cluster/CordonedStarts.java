@@ -5,7 +5,6 @@ import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFailure;
@@ -59,8 +58,7 @@ final class CordonedStarts {
                 state.nodes().stream()
                         .filter(NodeEntry::schedulableIgnoringCordon)
                         .map(node -> PlacementViews.offer(node, signals))
-                        .toList(),
-                Reserved.NOTHING));
+                        .toList()));
         TenantUsage usage = tracker.usage().overlay();
         List<GangPlacement> gangs = new ArrayList<>();
         int placements = 0;

@@ -6,7 +6,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.cluster.claim.AwaitedNodes;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.GrowthParts;
@@ -75,7 +74,7 @@ final class Growth {
         ClusterState state = tracker.state();
         OpenNodes open = openNodes(toStarts);
         open.awaited().forEach(nodes -> wakeAt = wakeAt.min(ClusterTime.at(nodes.untilMillis(), state)));
-        scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
+        scheduler.show(PlacementViews.of(state, signals));
         TenantUsage usage = tracker.usage().overlay();
         List<GangPlacement> grown = new ArrayList<>();
         int placements = 0;

@@ -191,8 +191,7 @@ final class PreallocationPlanner {
                         0,
                         1,
                         state.accelerators().alternatives(job.latest().needs()),
-                        List.of(),
-                        true)
+                        List.of())
                 .smallest();
         List<Map.Entry<Long, Allocation>> ends = tracker.allocations()
                 .filter(allocation -> PlacementViews.ends(state, allocation))

@@ -7,7 +7,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
@@ -72,8 +71,7 @@ final class ReplacementSearch {
             return move(job, both(spares, suspect), List.of());
         }
         ClusterState state = tracker.state();
-        Optional<GangPlacement> placed =
-                placeIn(PlacementViews.of(state, signals, Reserved.NOTHING), job, suspect, List.of());
+        Optional<GangPlacement> placed = placeIn(PlacementViews.of(state, signals), job, suspect, List.of());
         if (placed.isEmpty() && !suspect.isEmpty()) {
             // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
             placed = placeIn(viewWithout(suspect), job, suspect, List.of());

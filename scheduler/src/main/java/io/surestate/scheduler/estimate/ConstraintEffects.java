@@ -12,7 +12,6 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
@@ -54,7 +53,7 @@ final class ConstraintEffects {
 
     ConstraintEffects(ClusterState state) {
         this.state = state;
-        this.now = new NodeProbe(state, present -> PlacementViews.of(present, NodeSignals.NONE, Reserved.NOTHING));
+        this.now = new NodeProbe(state, present -> PlacementViews.of(present, NodeSignals.NONE));
         this.whenEmpty = new NodeProbe(state, PlacementViews::empty);
         this.usable = new NodeProbe(state, PlacementViews::usable);
     }
@@ -188,7 +187,7 @@ final class ConstraintEffects {
     }
 
     private PendingGang gang(Job job) {
-        return new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true);
+        return new PendingGang(job.getUid(), 1, 1, variants(job), List.of());
     }
 
     private List<JobSpec> variants(Job job) {

@@ -167,7 +167,7 @@ public final class PowerPlanner {
         loads.forEach((label, load) -> atFloors.put(
                 label,
                 load.budget().beside(load.wattsAt(0) + load.budget().load().nominated())));
-        PlacementView view = PlacementViews.of(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING)
+        PlacementView view = PlacementViews.of(state, NodeSignals.NONE)
                 .withDomains(DomainViews.of(state, amount -> atFloors.getOrDefault(amount.label(), amount.free())));
         List<PendingGang> gangs = state.pending().stream()
                 .limit(PENDING_MAX)
@@ -177,8 +177,7 @@ public final class PowerPlanner {
                         job.getGeneration(),
                         job.getStatus().getAttempt(),
                         state.accelerators().alternatives(job.getSpec()),
-                        List.of(),
-                        true))
+                        List.of()))
                 .toList();
         return state.domains()
                 .needs(

@@ -6,7 +6,6 @@ import io.surestate.api.v1.JobPlacement;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.cluster.claim.Claimant;
@@ -80,7 +79,7 @@ final class SplitReplicas {
             List<Window> closed = OpenNodes.at(tracker, now).closedTo(replica.getTenant(), JobFacts.limit(replica));
             PendingGang gang = tracker.fewestDomains()
                     .limit(Claimant.migrating(tracker, replica).gang(), 1);
-            scheduler.show(PlacementViews.of(state, NodeSignals.NONE, PlacementView.Reserved.NOTHING));
+            scheduler.show(PlacementViews.of(state, NodeSignals.NONE));
             return !scheduler
                     .probe(gang, tracker.imex().narrow(state, replica, OpenNodes.outside(closed, backfill)))
                     .isEmpty();

@@ -134,8 +134,8 @@ public final class JobPlacements {
                     .clearMinCount()
                     .clearTargetCount();
         }
-        PendingGang gang = new PendingGang(
-                job.getUid(), 1, 1, state.accelerators().alternatives(present.build()), List.of(), true);
+        PendingGang gang =
+                new PendingGang(job.getUid(), 1, 1, state.accelerators().alternatives(present.build()), List.of());
         OptionalLong inventory = OptionalLong.of(inventoryHash(state));
         synchronized (fewest) {
             if (!inventory.equals(shownInventory)) {

@@ -11,7 +11,6 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.NodeRows;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.DomainOffers;
 import io.surestate.scheduler.capacity.NodeRow;
@@ -44,16 +43,11 @@ public final class PlacementViews {
     private PlacementViews() {}
 
     private static PlacementView view(
-            ClusterState state,
-            List<NodeOffer> offers,
-            Amounts consumables,
-            Reserved reserved,
-            Optional<DomainOffers> domains) {
+            ClusterState state, List<NodeOffer> offers, Amounts consumables, Optional<DomainOffers> domains) {
         return new PlacementView(
                 state.revision(),
                 offers,
                 ClusterConsumables.of(state.consumables().offered(consumables)),
-                reserved,
                 rules(state),
                 domains);
     }
@@ -63,19 +57,18 @@ public final class PlacementViews {
     }
 
     /** Returns a view of the free resources of all schedulable nodes. */
-    public static PlacementView of(ClusterState state, NodeSignals telemetry, Reserved reserved) {
+    public static PlacementView of(ClusterState state, NodeSignals telemetry) {
         return ofOffers(
                 state,
                 state.nodes().stream()
                         .filter(NodeEntry::schedulable)
                         .map(entry -> offer(entry, telemetry))
-                        .toList(),
-                reserved);
+                        .toList());
     }
 
     /** Works like {@link #of}, for a caller that caches the {@link #offer} of each node. */
-    public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers, Reserved reserved) {
-        return view(state, offers, state.consumables().free(), reserved, DomainViews.of(state, DomainAmount::free));
+    public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers) {
+        return view(state, offers, state.consumables().free(), DomainViews.of(state, DomainAmount::free));
     }
 
     /** Returns a view of all registered nodes, and of those that pools may start, as if they were empty and ready. */
@@ -103,12 +96,7 @@ public final class PlacementViews {
                 .map(expected::declared)
                 .map(entry -> emptyOffer(entry, assumed.apply(entry.node().getSpec())))
                 .toList();
-        return view(
-                state,
-                offers,
-                state.consumables().capacity(),
-                Reserved.NOTHING,
-                DomainViews.ofHardware(state, expected));
+        return view(state, offers, state.consumables().capacity(), DomainViews.ofHardware(state, expected));
     }
 
     /**
@@ -175,7 +163,7 @@ public final class PlacementViews {
                 .map(new ExpectedNodes(state)::next)
                 .map(offer)
                 .toList();
-        return view(state, offers, consumables, Reserved.NOTHING, DomainViews.of(state, amount -> amount.beside(0)));
+        return view(state, offers, consumables, DomainViews.of(state, amount -> amount.beside(0)));
     }
 
     /** Returns whether the allocation will end by itself. Services, replicas of any type and named allocations may never do so. */
@@ -196,7 +184,7 @@ public final class PlacementViews {
     }
 
     /** Works like {@link #of}, but leaves out the allocations of one running job, and prefers the domains that it is in. */
-    public static PlacementView without(ClusterState state, NodeSignals telemetry, Reserved reserved, JobEntry gone) {
+    public static PlacementView without(ClusterState state, NodeSignals telemetry, JobEntry gone) {
         String uid = gone.job().getUid();
         TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
         Stream.concat(
@@ -224,12 +212,7 @@ public final class PlacementViews {
         }
         List<Allocation> all =
                 allocations.values().stream().flatMap(List::stream).toList();
-        return view(
-                state,
-                offers,
-                state.consumables().freeWithout(all),
-                reserved,
-                DomainViews.after(state, all, List.of()));
+        return view(state, offers, state.consumables().freeWithout(all), DomainViews.after(state, all, List.of()));
     }
 
     /**

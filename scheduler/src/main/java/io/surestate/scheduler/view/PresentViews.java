@@ -2,7 +2,6 @@ package io.surestate.scheduler.view;
 
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -49,7 +48,7 @@ public final class PresentViews {
             }
         }
         pressure = pressed;
-        return PlacementViews.ofOffers(state, shown, Reserved.NOTHING);
+        return PlacementViews.ofOffers(state, shown);
     }
 
     private boolean differs(NodeEntry entry, Map<String, Set<Rule>> pressed) {

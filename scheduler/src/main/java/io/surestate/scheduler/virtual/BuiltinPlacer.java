@@ -10,7 +10,6 @@ import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
@@ -143,7 +142,7 @@ public final class BuiltinPlacer {
             ClusterState state = session.assumed.state();
             scheduler.show(
                     moves
-                            ? PlacementViews.without(state, signals, PlacementView.Reserved.NOTHING, entry)
+                            ? PlacementViews.without(state, signals, entry)
                             : views.of(state, List.copyOf(state.nodes()), signals));
         }
         PendingGang gang = new PendingGang(
@@ -152,7 +151,6 @@ public final class BuiltinPlacer {
                 job.getStatus().getAttempt(),
                 jobs.accelerators().alternatives(JobFacts.toPlace(job)),
                 List.of(),
-                true,
                 AvoidedNodes.of(job, new TreeSet<>()).withFiles(session.fileSystems.filterFor(job)));
         List<NodeFilter> filters = filters(job, jobs, clusterMillis);
         NodeScope scope = request.getNodesCount() == 0

@@ -18,7 +18,6 @@ import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.usage.UsageTracker;
@@ -178,10 +177,9 @@ class LedgerLimitsTest {
                     job.getStatus().getAttempt(),
                     List.of(job.getSpec()),
                     List.of(),
-                    false,
                     AvoidedNodes.of(job, Set.of()));
-            Schedule schedule = DefaultScheduler.probing()
-                    .place(PlacementViews.of(state, NodeSignals.NONE, Reserved.NOTHING), List.of(pending));
+            Schedule schedule =
+                    DefaultScheduler.probing().place(PlacementViews.of(state, NodeSignals.NONE), List.of(pending));
             for (GangPlacement gang : schedule.plan().getGangsList()) {
                 Set<String> kinds = commit(copy(test), job.getTenant(), gang).stream()
                         .map(conflict -> conflict.getKind().name().replace("CONFLICT_KIND_", ""))

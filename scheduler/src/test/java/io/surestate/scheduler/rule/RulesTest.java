@@ -15,7 +15,6 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
@@ -112,8 +111,7 @@ class RulesTest {
                                 .setCount(tasks)
                                 .setResources(Resources.newBuilder().setCpuMillicores(1_000)))
                         .build());
-        PlacementView view =
-                new PlacementView(1, offers, ClusterConsumables.NONE, Reserved.NOTHING, rules, Optional.empty());
+        PlacementView view = new PlacementView(1, offers, ClusterConsumables.NONE, rules, Optional.empty());
         return scheduler.place(view, List.of(gang)).plan().getGangs(0).getPlacementsList().stream()
                 .map(Placement::getNode)
                 .toList();

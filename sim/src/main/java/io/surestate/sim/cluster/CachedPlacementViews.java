@@ -2,7 +2,6 @@ package io.surestate.sim.cluster;
 
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
-import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
@@ -34,7 +33,7 @@ public final class CachedPlacementViews {
             positions.put(offer.name(), shown.size());
             shown.add(offer);
         }
-        return PlacementViews.ofOffers(state, offers, Reserved.NOTHING);
+        return PlacementViews.ofOffers(state, offers);
     }
 
     /**
@@ -49,7 +48,7 @@ public final class CachedPlacementViews {
         for (String name : changed) {
             shown.set(positions.getOrDefault(name, -1), offer(state.node(name).orElseThrow()));
         }
-        return PlacementViews.ofOffers(state, shown, Reserved.NOTHING);
+        return PlacementViews.ofOffers(state, shown);
     }
 
     private NodeOffer offer(NodeEntry entry) {

@@ -128,7 +128,6 @@ public record Claimant(
                 job.getStatus().getAttempt(),
                 tracker.state().accelerators().alternatives(spec),
                 joined,
-                true,
                 AvoidedNodes.of(job, excluded)
                         .withOversized(JobGrant.of(tracker.state(), job).oversized())
                         .withFiles(tracker.fileSystems().filterFor(job))

@@ -312,7 +312,7 @@ public record OpenNodes(
             return scope;
         }
         PendingGang whole = new PendingGang(
-                job.getUid(), 1, 1, state.accelerators().alternatives(JobFacts.needs(job.getSpec())), List.of(), true);
+                job.getUid(), 1, 1, state.accelerators().alternatives(JobFacts.needs(job.getSpec())), List.of());
         int domainsMax = tracker.fewestDomains().limit(whole, wait.domains()).domainsMax();
         Set<List<Domain>> own = new LinkedHashSet<>();
         JobFacts.allocations(state, entry)

@@ -14,9 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,12 +62,13 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
     /** Returns those for which the nominations of a job wait, the last one first. */
     public static List<StoppingTask> awaitedBy(ClusterState state, String uid) {
         List<Allocation> nominations = state.nominatedFor(uid);
+        Map<String, List<Allocation>> byNode = new TreeMap<>();
+        nominations.forEach(one ->
+                byNode.computeIfAbsent(one.getNode(), _ -> new ArrayList<>()).add(one));
         List<StoppingTask> awaited = new ArrayList<>();
-        nominations.stream()
-                .collect(Collectors.groupingBy(Allocation::getNode, TreeMap::new, Collectors.toList()))
-                .forEach((name, own) -> state.node(name)
-                        .filter(node -> node.isOccupiedFor(uid))
-                        .ifPresent(node -> awaited.addAll(awaitedOn(state, node, own))));
+        byNode.forEach((name, own) -> state.node(name)
+                .filter(node -> node.isOccupiedFor(uid))
+                .ifPresent(node -> awaited.addAll(awaitedOn(state, node, own))));
         if (awaited.isEmpty() && nominations.stream().anyMatch(ConsumableTable::in)) {
             awaited.addAll(among(state, state.takersOfCluster().stream()));
         }

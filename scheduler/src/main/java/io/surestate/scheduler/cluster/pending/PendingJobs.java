@@ -79,7 +79,6 @@ public final class PendingJobs {
                     job.getStatus().getAttempt(),
                     requests.variants(tracker),
                     List.of(),
-                    true,
                     AvoidedNodes.of(job, requests.excluded())
                             .withOversized(requests.oversized(tracker))
                             .withFiles(tracker.fileSystems().filterFor(requests.traits.files()))

@@ -156,11 +156,6 @@ public final class UsageTracker {
         return completing;
     }
 
-    /** Returns the capacity of the ready nodes. */
-    Quantities capacity() {
-        return capacity;
-    }
-
     public FileSystems fileSystems() {
         return memory.get(FILE_SYSTEMS, () -> new FileSystems(state));
     }

@@ -12,10 +12,10 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
-import io.surestate.scheduler.Scheduler;
 import io.surestate.scheduler.cluster.reason.NvlinkReason;
 import io.surestate.scheduler.cluster.reason.UnitsReason;
 import io.surestate.scheduler.cluster.usage.FileSystems;
@@ -49,7 +49,7 @@ public final class Feasibility {
 
     private final Object lock = new Object();
     /** Guarded by lock, as everything below. */
-    private final Scheduler scheduler;
+    private final DefaultScheduler scheduler;
 
     /** The cluster-wide resources, and below the job classes, that the cache is valid for. */
     private List<Countable> counted = List.of();
@@ -66,7 +66,7 @@ public final class Feasibility {
     private record Request(JobSpec needs, Set<String> oversized) {}
 
     /** The scheduler is used for this alone. */
-    public Feasibility(Scheduler scheduler) {
+    public Feasibility(DefaultScheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -139,13 +139,7 @@ public final class Feasibility {
             Schedule schedule = scheduler.place(
                     hardware.apply(state),
                     List.of(new PendingGang(
-                            "job",
-                            1,
-                            1,
-                            variants,
-                            List.of(),
-                            true,
-                            AvoidedNodes.NONE.withOversized(request.oversized()))));
+                            "job", 1, 1, variants, List.of(), AvoidedNodes.NONE.withOversized(request.oversized()))));
             if (schedule.plan().getGangsCount() > 0) {
                 feasible.put(request, true);
                 return Optional.empty();

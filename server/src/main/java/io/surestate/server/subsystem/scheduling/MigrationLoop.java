@@ -220,7 +220,7 @@ public final class MigrationLoop implements Controller {
     private Finding elsewhere(StateView view, MigrationHindrances hindrances, GangPlacement.Builder move) {
         MigrationCandidate gang = hindrances.gang();
         JobEntry entry = hindrances.entry();
-        PlacementView offers = PlacementViews.without(view.state(), telemetry, PlacementView.Reserved.NOTHING, entry);
+        PlacementView offers = PlacementViews.without(view.state(), telemetry, entry);
         MigrationPlacer.Result found = placer.place(
                 view.state(),
                 clock.millis(),
@@ -243,7 +243,6 @@ public final class MigrationLoop implements Controller {
                         .filter(offer -> telemetry.severePressure(offer.name()).isEmpty())
                         .toList(),
                 placementView.consumables(),
-                placementView.reserved(),
                 placementView.rules(),
                 placementView.domains());
     }
