@@ -202,6 +202,13 @@ public final class DefaultScheduler {
         return lastDomains;
     }
 
+    /** Returns whether any tasks of the gang are placed close together. */
+    public boolean keepsClose(PendingGang gang) {
+        return gang.variants().stream()
+                .flatMap(variant -> requests(variant).stream())
+                .anyMatch(request -> request.groups().stream().anyMatch(request::packs));
+    }
+
     /** Counts the searches for a start that have run. A search that has failed sleeps until a node could help it, and does not count. */
     public long searches() {
         return rows.searches();

@@ -79,7 +79,10 @@ final class BrokenSliceRelease {
             // Within its guarantee, the slice joins again whatever is reserved for other tenants.
             int level = new GuaranteedQuota(tracker, others).level(gang.job(), slice);
             long placed = place(
-                            views(), List.of(rest), without, level > 0 ? open.forPreemptionBy(gang.job(), level) : open)
+                            views(open),
+                            List.of(rest),
+                            without,
+                            level > 0 ? open.forPreemptionBy(gang.job(), level) : open)
                     .filter(task ->
                             task.getGroup().equals(group.getName()) && !GroupSize.isSpare(group, task.getIndex()))
                     .count();
@@ -103,7 +106,7 @@ final class BrokenSliceRelease {
         if (rests.isEmpty()) {
             return List.of();
         }
-        FutureViews views = views();
+        FutureViews views = views(open);
         for (PendingJobs.Entry job : candidates(open.calendar().now())) {
             Claimant whole = Claimant.starting(tracker, job);
             Claimant request = whole.asking(whole.gang().smallest(), 0);
@@ -144,8 +147,8 @@ final class BrokenSliceRelease {
                 .toList();
     }
 
-    private FutureViews views() {
-        return new FutureViews(tracker.state(), List.of(), true);
+    private FutureViews views(OpenNodes open) {
+        return new FutureViews(tracker.state(), tracker.overdue(open.calendar().now()), true);
     }
 
     private Stream<Placement> place(FutureViews views, List<Rest> gone, Claimant request, OpenNodes open) {

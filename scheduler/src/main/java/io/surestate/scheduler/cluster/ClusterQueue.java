@@ -194,6 +194,7 @@ public final class ClusterQueue {
 
     /** Advances the queue to this state and time. */
     public void follow(ClusterState state, long clusterMillis) {
+        ClusterTime before = now;
         now = new ClusterTime(clusterMillis);
         if (!state.equals(tracker.state())) {
             pending.follow(state, now);
@@ -202,6 +203,9 @@ public final class ClusterQueue {
             if (options.learns()) {
                 preallocator.followTenants();
             }
+        }
+        if (!tracker.stops().nextOverdue(before).isAfter(now)) {
+            memory.changed(Change.OVERDUE_STOP);
         }
         if (parts.missedTurns().follow(state, now)) {
             memory.changed(Change.QUEUED_JOB);
@@ -315,6 +319,7 @@ public final class ClusterQueue {
                 .min(ClusterTime.at(preallocator.dueAt(), tracker.state()))
                 .min(expected(Change.WINDOW))
                 .min(expected(Change.PROTECTION))
+                .min(tracker.stops().nextOverdue(now))
                 .min(delayed.earliest())
                 .min(parts.missedTurns().nextEnd())
                 .min(pending.nextDomainWaitEnd())
@@ -332,7 +337,11 @@ public final class ClusterQueue {
 
     /** Returns when a preemption that had to wait for its turn is tried, or {@link Long#MAX_VALUE}. */
     public long nextPreemptionMillis() {
-        return phases.preemptor.dueAt().min(expected(Change.PROTECTION)).millis();
+        return phases.preemptor
+                .dueAt()
+                .min(expected(Change.PROTECTION))
+                .min(tracker.stops().nextOverdue(now))
+                .millis();
     }
 
     /** Returns the timestamp at which an advance reservation next begins or ends, or {@link Long#MAX_VALUE}. */

@@ -4,7 +4,9 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.cluster.claim.DataSetNodes;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
@@ -24,30 +26,30 @@ final class DataSetLocality {
 
     private final ClusterState state;
     private final NodeSignals signals;
+    private final DefaultScheduler scheduler;
     private final Map<String, List<String>> idsByJob = new LinkedHashMap<>();
     private final Map<Request, List<NodeScope>> scopes = new LinkedHashMap<>();
 
-    private record Request(NodeScope scope, List<String> ids, boolean single, List<String> avoided) {}
+    private record Request(NodeScope scope, List<String> ids, boolean anywhere, List<String> avoided) {}
 
-    DataSetLocality(ClusterState state, NodeSignals signals) {
+    DataSetLocality(ClusterState state, NodeSignals signals, DefaultScheduler scheduler) {
+        this.scheduler = scheduler;
         this.state = state;
         this.signals = signals;
     }
 
     /**
-     * Returns the parts of the scope that have the data sets, best first. Each lies within the same outer domains, and the caller
-     * compares the number of innermost ones.
-     *
-     * @param avoided are the nodes on which the job has failed
+     * Returns the parts of the scope that have the data sets, best first. For a gang that is kept close, each lies within the same outer
+     * domains, and the caller compares the number of innermost ones.
      */
-    List<NodeScope> preferred(Job job, NodeScope scope, List<String> avoided) {
+    List<NodeScope> preferred(Job job, PendingGang gang, NodeScope scope) {
         return DataSets.areUsedBy(job.getSpec())
                 ? scopes.computeIfAbsent(
                         new Request(
                                 scope,
                                 idsByJob.computeIfAbsent(job.getUid(), first -> DataSets.idsOf(job)),
-                                GroupSize.places(job.getSpec()) == 1,
-                                avoided),
+                                GroupSize.places(job.getSpec()) == 1 || !scheduler.keepsClose(gang),
+                                gang.avoided().disfavored()),
                         this::find)
                 : List.of();
     }
@@ -57,7 +59,7 @@ final class DataSetLocality {
         for (String node : DataSetNodes.of(state, signals, request.ids(), request.avoided())) {
             List<Domain> domains =
                     state.node(node).orElseThrow().node().getSpec().getDomainsList();
-            List<Domain> outer = domains.subList(0, request.single() ? 0 : Math.max(0, domains.size() - 1));
+            List<Domain> outer = domains.subList(0, request.anywhere() ? 0 : Math.max(0, domains.size() - 1));
             byOuterDomains.computeIfAbsent(outer, first -> new TreeSet<>()).add(node);
         }
         return byOuterDomains.values().stream()

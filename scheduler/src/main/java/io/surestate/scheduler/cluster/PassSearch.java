@@ -65,7 +65,7 @@ final class PassSearch {
         this.reservations = reservations;
         this.blocked = blocked;
         this.replicas = new ReplicaSpread(tracker.state(), signals);
-        this.dataSets = new DataSetLocality(tracker.state(), signals);
+        this.dataSets = new DataSetLocality(tracker.state(), signals, parts.scheduler());
         this.imageLocality = new ImageLocality(tracker.state(), signals);
     }
 
@@ -161,8 +161,7 @@ final class PassSearch {
     private List<NodeScope> triedFirst(
             PendingJobs.Entry entry, QueuedJob job, OpenNodes open, PendingGang gang, NodeScope scope) {
         RequestClass requests = entry.requests();
-        List<String> avoided = gang.avoided().disfavored();
-        boolean plain = requests.rigid && avoided.isEmpty();
+        boolean plain = requests.rigid && gang.avoided().disfavored().isEmpty();
         boolean choosesDomain = requests.traits.channel().choosesDomain();
         List<NodeScope> places = new ArrayList<>();
         List<NodeScope> evenSpread = new ArrayList<>();
@@ -178,11 +177,11 @@ final class PassSearch {
         }
         List<NodeScope> first = new ArrayList<>();
         for (NodeScope place : places) {
-            first.addAll(dataSets.preferred(entry.job(), place, avoided));
+            first.addAll(dataSets.preferred(entry.job(), gang, place));
             first.add(place);
         }
-        evenSpread.forEach(place -> first.addAll(dataSets.preferred(entry.job(), place, avoided)));
-        first.addAll(dataSets.preferred(entry.job(), scope, avoided));
+        evenSpread.forEach(place -> first.addAll(dataSets.preferred(entry.job(), gang, place)));
+        first.addAll(dataSets.preferred(entry.job(), gang, scope));
         first.addAll(evenSpread);
         if (plain && !choosesDomain && entry.hasImages()) {
             first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));

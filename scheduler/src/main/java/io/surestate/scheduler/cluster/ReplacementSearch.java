@@ -146,7 +146,7 @@ final class ReplacementSearch {
     }
 
     private PlacementView viewWithout(List<Allocation> givenUp) {
-        return new FutureViews(tracker.state(), List.of(), true).after(givenUp);
+        return new FutureViews(tracker.state(), tracker.overdue(open.calendar().now()), true).after(givenUp);
     }
 
     private static List<Allocation> without(List<Allocation> all, List<Allocation> some) {

@@ -71,7 +71,8 @@ final class Successors {
     }
 
     private Optional<GangPlacement> place(PendingJobs.Entry entry, OpenNodes open) {
-        scheduler.show(new FutureViews(tracker.state(), List.of(), false).after(List.of()));
+        scheduler.show(
+                new FutureViews(tracker.state(), tracker.overdue(open.calendar().now()), false).after(List.of()));
         return open.beforeTheQueue()
                 .place(
                         scheduler,

@@ -42,7 +42,7 @@ public record GangRequest(
     }
 
     /** Returns whether the tasks of this group are to be close together. */
-    boolean packs(GroupRequest group) {
+    public boolean packs(GroupRequest group) {
         Topology own = group.topology();
         boolean wanted = arrangement == Arrangement.NEAR
                 || (arrangement == Arrangement.ANY

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.view.NodeSignals;
@@ -87,6 +88,21 @@ class DataSetLocalityTest extends RackFixture {
         racks("38");
 
         assertThat(nodes(held(gang(3), "b1 b4 b6"))).containsExactlyInAnyOrder("b1", "b4", "b6");
+    }
+
+    @Test
+    void aGangThatNeedNotBeCloseTakesItsHoldersInSeveralHalls() {
+        for (char rack = 'a'; rack <= 'c'; rack++) {
+            for (int slot = 0; slot < 2; slot++) {
+                NodeSpec.Builder spec = spec(rack, slot).toBuilder();
+                spec.addDomainsBuilder(0).setLevel("hall").setName("hall-" + rack);
+                cluster.cluster.register(rack + "" + slot, spec.build());
+            }
+        }
+        Job.Builder job = TestCluster.job("t", "gang", 2, 0, 0);
+        group(job).getResourcesBuilder().setCpuMillicores(4_000);
+
+        assertThat(nodes(held(job, "b1 c1"))).containsExactlyInAnyOrder("b1", "c1");
     }
 
     @Test

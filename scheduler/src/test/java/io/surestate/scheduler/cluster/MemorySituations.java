@@ -353,6 +353,16 @@ final class MemorySituations {
                             site.run(job("t", "claimant", 1, 0, ""));
                             end.accept(site.test);
                         }));
+        add("a victim does not stop", "OVERDUE_STOP", site -> {
+            site.nodes("a", "b");
+            site.test.tenant("t", tenant -> tenant.setGuaranteed(devices("gpu", 4)));
+            site.run(job("u", "quick", 1, 0, ""));
+            site.test.pass(MINUTE);
+            site.run(job("u", "slow", 1, 0, ""));
+            site.test.hang("slow");
+            site.run(job("t", "claimant", 1, 0, ""));
+            site.test.pass(2 * MINUTE);
+        });
         add("a running job gets a lower priority", "PRIORITY NO_VICTIMS", site -> {
             site.nodes("a");
             site.test.tenant("t", tenant -> tenant.setPreemptLowerPriority(true));

@@ -145,6 +145,37 @@ class SlowVictimsTest {
     }
 
     @Test
+    void aClaimantTakesAFurtherRackRatherThanWaitForAnOverdueTask() {
+        List.of("a0", "a1").forEach(name -> cluster.cluster.register(name, RackFixture.spec('a', 0)));
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(devices("gpu", 8)));
+        cluster.run(job("guest", "wide", 2, 4, 0));
+        cluster.hang("wide");
+        cluster.run(job("owner", "claimant", 2, 4, 0));
+        cluster.pass(SECOND);
+        List.of('b', 'c').forEach(rack -> cluster.cluster.register(rack + "0", RackFixture.spec(rack, 0)));
+
+        cluster.pass(MINUTE);
+        assertThat(cluster.runningNames()).isEmpty();
+        cluster.pass(10 * SECOND);
+        assertThat(cluster.nodesOf("claimant")).containsExactlyInAnyOrder("b0", "c0");
+    }
+
+    @Test
+    void theBackfillReservationLeavesTheNodeOfAnOverdueTask() {
+        cluster.nodes(2, "h", 4);
+        cluster.run(job("t", "hangs", 1, 4, 0));
+        cluster.run(job("t", "ends", 1, 4, HOUR));
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder().setTenant("t").setJob("hangs")));
+        cluster.run(job("t", "next", 1, 4, HOUR));
+        assertThat(cluster.queue.reservations().reserved().nodes()).containsExactly("h-0");
+
+        cluster.pass(2 * MINUTE);
+
+        assertThat(cluster.queue.reservations().reserved().nodes()).containsExactly("h-1");
+    }
+
+    @Test
     void aNewClaimantDoesNotWaitForATaskThatIsOverdue() {
         borrowers(2);
         cluster.hang("b0");

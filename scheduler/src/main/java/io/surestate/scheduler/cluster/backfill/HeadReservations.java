@@ -243,7 +243,7 @@ public final class HeadReservations {
         }
         ClusterState state = tracker.state();
         List<BackfillPlanner.End> ofPlanned = new ArrayList<>();
-        List<Allocation> planned = new ArrayList<>();
+        List<Allocation> planned = new ArrayList<>(tracker.overdue(now));
         for (PlannedGang gang : started) {
             List<Allocation> allocations = gang.allocations(state);
             planned.addAll(allocations);

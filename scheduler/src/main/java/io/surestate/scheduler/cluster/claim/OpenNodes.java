@@ -14,6 +14,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
+import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.pending.DomainWait;
 import io.surestate.scheduler.cluster.pending.RequestClass;
 import io.surestate.scheduler.cluster.usage.QuotaPlacer;
@@ -296,6 +297,14 @@ public record OpenNodes(
             case GROWTH, MIGRATION -> ahead >= 0;
             case RESTART -> ahead > 0;
         };
+    }
+
+    /** Returns the claim of a nominated job to start elsewhere, on as few domains as it still waits for. */
+    public Claimant elsewhere(Job job) {
+        Claimant any = Claimant.starting(tracker, job);
+        DomainWait wait = domainWait(job);
+        tracker.memory().expectBy(Change.PROTECTION, wait.endTimestamp(), calendar.now());
+        return wait.isActive() ? any.asking(tracker.fewestDomains().limit(any.gang(), wait.domains()), 0) : any;
     }
 
     /** Returns the job's wait for few domains, as of now. */

@@ -29,11 +29,6 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
     /** A task and its epilog get this long beyond the grace periods, as by Slurm's {@code UnkillableStepTimeout}. */
     public static final long OVERDUE_MILLIS = 60_000;
 
-    /** Returns all of the cluster. */
-    public static List<StoppingTask> all(ClusterState state) {
-        return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream()));
-    }
-
     /** Returns those among these allocations. */
     public static List<StoppingTask> among(ClusterState state, Stream<Allocation> allocations) {
         return allocations
@@ -54,7 +49,7 @@ public record StoppingTask(Allocation allocation, Optional<Job> job, ClusterTime
 
     /** Returns those that are overdue at this time. */
     public static List<StoppingTask> overdue(ClusterState state, ClusterTime now) {
-        return all(state).stream()
+        return among(state, state.nodes().stream().flatMap(node -> node.allocations().stream())).stream()
                 .filter(task -> !task.overdueAt().isAfter(now))
                 .toList();
     }

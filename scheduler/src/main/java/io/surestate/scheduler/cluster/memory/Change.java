@@ -37,6 +37,8 @@ public enum Change {
     /** An allocation has ended, is being released, or is no longer just held or nominated. */
     RELEASE(Dependency.RELEASES),
     POWER_CAP(Dependency.RELEASES),
+    /** A task should have stopped long ago. */
+    OVERDUE_STOP(Dependency.RELEASES),
     /** A window of an advance reservation has begun or ended. */
     WINDOW(Dependency.RELEASES),
     /** What a pass has placed was not committed. */
@@ -54,7 +56,7 @@ public enum Change {
     PRIORITY(Dependency.RESERVATIONS),
     /** A replica that has become ready may let another be preempted. */
     REPLICAS(Dependency.RESERVATIONS),
-    /** A minimum run time, a wait for the {@code minReady} of a service, or one for a task to stop is over. */
+    /** A minimum run time, a wait for the {@code minReady} of a service, or a nominated job's wait before further victims is over. */
     PROTECTION(Dependency.RESERVATIONS),
 
     /** A job has entered or left the queue, or has changed in it. */

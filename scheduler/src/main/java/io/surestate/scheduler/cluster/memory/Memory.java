@@ -102,6 +102,13 @@ public class Memory {
         expected.put(change, timestamp);
     }
 
+    /** Says that this change comes at this timestamp at the latest, unless that has come already. */
+    public void expectBy(Change change, long timestamp, long now) {
+        if (timestamp > now) {
+            expected.merge(change, timestamp, Math::min);
+        }
+    }
+
     /** Returns when the change is expected, or {@link Long#MAX_VALUE}. */
     public long expectedAt(Change change) {
         return expected.getOrDefault(change, Long.MAX_VALUE);

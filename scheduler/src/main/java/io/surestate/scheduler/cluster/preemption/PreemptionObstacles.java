@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class PreemptionObstacles {
     private final UsageTracker tracker;
     private final RunningGangs running;
-    private final SlowVictims slow;
+
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private Optional<FutureViews> views = Optional.empty();
 
@@ -57,7 +57,6 @@ public final class PreemptionObstacles {
     public PreemptionObstacles(UsageTracker tracker) {
         this.tracker = tracker;
         this.running = new RunningGangs(tracker);
-        this.slow = new SlowVictims(tracker, _ -> {});
     }
 
     /** Returns nothing if the job could preempt now, or if it has neither a guarantee nor another right to preempt. */
@@ -140,7 +139,7 @@ public final class PreemptionObstacles {
 
         private FutureViews future() {
             views = Optional.of(
-                    new FutureViews(tracker.state(), tracker.nodes(), slow.overdue(now), true, Set.of(), views));
+                    new FutureViews(tracker.state(), tracker.nodes(), tracker.overdue(now), true, Set.of(), views));
             return views.orElseThrow();
         }
 

@@ -97,7 +97,7 @@ final class PreemptionTurn implements QueueVisitor {
                 : offer(
                         key,
                         job,
-                        () -> Claimant.starting(tracker, job),
+                        () -> open.elsewhere(job),
                         JobFacts.request(tracker.state(), tracker.meter(), job.getSpec()),
                         any -> true);
         plan = plan.filter(any -> gang.isPresent());

@@ -51,7 +51,7 @@ public final class Preemptor {
         this.tracker = tracker;
         this.pending = pending;
         this.running = new RunningGangs(tracker);
-        this.slow = new SlowVictims(tracker, this::reconsiderAt);
+        this.slow = new SlowVictims(tracker);
         this.failedStarts = new FailedClaims(tracker);
         this.failedGrowth = new FailedClaims(tracker);
         this.withAll = tracker.probing();
@@ -99,7 +99,7 @@ public final class Preemptor {
             return evictions;
         }
         List<GangPlacement> gangs = turn(open, signals, failedStarts, turn -> {
-            slow.claimants(open.calendar().now()).forEach(turn::offerAgain);
+            slow.claimants(open).forEach(turn::offerAgain);
             restarting.forEach(turn::offerRestart);
             turn.offerBlockedJobs();
         });
@@ -170,7 +170,7 @@ public final class Preemptor {
         List<RunningGang> gangs = running.list(now);
         gangs.forEach(gang -> protectionEnds(gang.protectedUntil, now));
         views = Optional.of(
-                new FutureViews(tracker.state(), tracker.nodes(), slow.overdue(now), true, Set.of(), views));
+                new FutureViews(tracker.state(), tracker.nodes(), tracker.overdue(now), true, Set.of(), views));
         return new PreemptionPlan(tracker, gangs, views.get(), withAll, withSome);
     }
 
@@ -188,14 +188,7 @@ public final class Preemptor {
     }
 
     private void protectionEnds(long end, long now) {
-        if (end > now) {
-            reconsiderAt(end);
-        }
-    }
-
-    private void reconsiderAt(long timestamp) {
-        tracker.memory()
-                .expect(Change.PROTECTION, Math.min(timestamp, tracker.memory().expectedAt(Change.PROTECTION)));
+        tracker.memory().expectBy(Change.PROTECTION, end, now);
     }
 
     public BlockedPreemptions blocked() {

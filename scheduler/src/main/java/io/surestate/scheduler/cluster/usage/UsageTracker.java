@@ -12,6 +12,7 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.memory.Change;
 import io.surestate.scheduler.cluster.memory.ChangeDetector;
 import io.surestate.scheduler.cluster.memory.ChangeDetector.NodeChange;
@@ -52,6 +53,7 @@ public final class UsageTracker {
     private final Memory memory;
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
     private final TreeMap<String, Counted> counted = new TreeMap<>();
+    private final Stops stops = new Stops();
     private final CompletingJobs completing = new CompletingJobs();
     private final FewestDomains fewestDomains = new FewestDomains();
     private final EligibleNodes eligibleNodes = new EligibleNodes();
@@ -152,6 +154,15 @@ public final class UsageTracker {
         return calendars.at(time);
     }
 
+    public Stops stops() {
+        return stops;
+    }
+
+    /** Returns the allocations of the tasks that are overdue at a timestamp, as if those ran on. */
+    public List<Allocation> overdue(long time) {
+        return stops.overdue(ClusterTime.at(time, state));
+    }
+
     public CompletingJobs completing() {
         return completing;
     }
@@ -183,6 +194,7 @@ public final class UsageTracker {
         List<NodeChange> changedNodes = next.sharesNodesWith(state) ? List.of() : followNodes(next);
         Set<Change> changes = ChangeDetector.between(state, next, changedNodes);
         changes.forEach(memory::changed);
+        changedNodes.forEach(node -> stops.follow(next, node));
         boolean recount =
                 changes.contains(Change.POLICY) || changes.contains(Change.ACCELERATORS) || !rules.holdIn(next);
         following = next;

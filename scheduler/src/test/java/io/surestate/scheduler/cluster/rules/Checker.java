@@ -9,8 +9,6 @@ final class Checker {
     /** A run without the memory costs more than all the other checks of a cluster. */
     private static final int MEMORY_RULE_EVERY = Integer.getInteger("rules.memoryEvery", 4);
 
-    private static final int SLOW_STOP_RULE_EVERY = Integer.getInteger("rules.slowStopEvery", 4);
-
     private Checker() {}
 
     /** Checks the clusters of these seeds, on all cores. */
@@ -30,7 +28,7 @@ final class Checker {
             if (seed % MEMORY_RULE_EVERY == 0) {
                 MemoryRule.check(findings, scenario, driver);
             }
-            if (seed % SLOW_STOP_RULE_EVERY == SLOW_STOP_RULE_EVERY - 1) {
+            if (seed % 2 == 1) {
                 new SlowStopRule(findings).check(scenario);
             }
             probe(scenario, driver, dice, findings);

@@ -11,6 +11,8 @@ enum Corner {
     /** A gang that waits before it grows keeps gangs of at most its priority from growing there. */
     DELAYED_GROWTH_KEEPS_ITS_TURN(1, "delayed growth keeps its turn"),
 
+    /** Free nodes would not give a job an IMEX channel, so others may take them. */
+    WAIT_FOR_CHANNEL_KEEPS_NO_NODE(2, "waits for an IMEX channel keeps no node"),
     /** A gang that exceeds the maximum of one device model is tried on fewer nodes of that model, but not on each mix of models. */
     MAXIMUM_NEEDS_MIX_OF_MODELS(2, "not every mix of models is tried"),
 

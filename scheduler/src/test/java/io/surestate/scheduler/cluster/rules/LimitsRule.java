@@ -88,10 +88,13 @@ record LimitsRule(Verdicts verdicts, BiPredicate<Corner, Boolean> excuses, Model
                     && !waiter.isPaused()
                     && !waiter.mayLackQuota(others)
                     && !waiter.needsExactCombination(ExhaustiveFit.ANY_RACKS)) {
+                int withChannel = new Channels(model, Taker.start(waiter.gang())).withChannel();
                 report(
                         Check.GROWTH_YIELDS,
-                        (nodes() & waiter.usableNodes() & new Channels(model, Taker.start(waiter.gang())).withChannel())
-                                == 0,
+                        (nodes() & waiter.usableNodes() & withChannel) == 0
+                                || excuses.test(
+                                        Corner.WAIT_FOR_CHANNEL_KEEPS_NO_NODE,
+                                        (waiter.usableNodes() & ~withChannel) != 0),
                         () -> "does not yield to " + waiter.gang().name());
             }
         }

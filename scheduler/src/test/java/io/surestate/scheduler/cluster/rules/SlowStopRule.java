@@ -25,7 +25,12 @@ record SlowStopRule(Findings findings) implements Observer {
             driver.pause();
             if (claimants(driver).findAny().isPresent()) {
                 List<Gang> before = claimants(driver).toList();
-                driver.pass(WAIT_MILLIS);
+                // Each further part of an elastic victim hangs too, and doubles the wait.
+                List<String> seen = List.of();
+                for (long wait = WAIT_MILLIS; !seen.equals(nominations(driver)); wait *= 2) {
+                    seen = nominations(driver);
+                    driver.pass(wait);
+                }
                 before.forEach(gang -> checkClaimant(driver, gang));
             }
         }
@@ -73,6 +78,13 @@ record SlowStopRule(Findings findings) implements Observer {
                         && !gang.status().hasRestart()
                         && !gang.job().hasReplicaOf()
                         && !gang.job().hasElement());
+    }
+
+    private static List<String> nominations(Driver driver) {
+        return claimants(driver)
+                .flatMap(gang -> gang.held().stream())
+                .map(Held::id)
+                .toList();
     }
 
     /** A job that still waits must gain nothing by being submitted again. */
