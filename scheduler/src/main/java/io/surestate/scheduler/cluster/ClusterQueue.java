@@ -397,14 +397,19 @@ public final class ClusterQueue {
     }
 
     /**
-     * Queues this version of a job, runs a pass without preemption, and returns whether that placed the job. Only
-     * simulations call this.
+     * Queues this version of a job, runs a pass, and returns whether that placed the job. Only simulations call this.
+     *
+     * @param reclaims whether the job may preempt for its guarantee
      */
-    public boolean probeStart(Job job) {
+    public boolean probeStart(Job job, boolean reclaims) {
         BackfillReservations before = reservations();
         pending.put(job, now);
         List<GangPlacement> gangs =
                 starts.pass(timestamp(), NodeSignals.NONE, false).gangs();
+        if (gangs.isEmpty() && reclaims) {
+            gangs = phases.preemptor.forGuaranteedStarts(
+                    starts.openNodes(timestamp()), NodeSignals.NONE, job.getTenant()::equals);
+        }
         if (!gangs.isEmpty()) {
             memory.changed(Change.PLAN_UNDONE);
         }

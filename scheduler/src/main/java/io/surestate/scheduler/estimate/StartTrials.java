@@ -8,6 +8,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
+import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.preemption.PreemptionObstacles;
@@ -20,6 +21,7 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -142,20 +144,24 @@ public final class StartTrials {
     }
 
     boolean probeStart(Job job) {
+        return probeStart(job, false);
+    }
+
+    private boolean probeStart(Job job, boolean reclaims) {
         queued.put(job.getUid(), job);
         if (!job.getUid().equals(tried)) {
             tried = job.getUid();
             queueRivalsOf(job);
         }
-        return queue.probeStart(job);
+        return queue.probeStart(job, reclaims);
     }
 
     /** Advice is followed by cancelling the job and submitting it again, which makes it the youngest and begins its domain wait anew. */
-    private boolean probeStartAsNew(Job changed) {
+    private boolean probeStartAsNew(Job changed, boolean reclaims) {
         Job.Builder again = changed.toBuilder().setCreatedMillis(snapshot.now()).clearElement();
         again.getStatusBuilder().clearEligibleClusterMillis();
         queue.withdraw(changed.getUid());
-        return probeStart(again.build());
+        return probeStart(again.build(), reclaims);
     }
 
     /** Returns the queue after the last trial. */
@@ -164,37 +170,46 @@ public final class StartTrials {
     }
 
     /**
-     * Returns the smallest change that starts the job. It suggests a higher quota only if the job's owner can do
-     * nothing.
+     * Returns the smallest change that starts the job. It prefers one that preempts nothing, and suggests a higher quota only if
+     * the job's owner can do nothing.
      */
     public Optional<Suggestion> smallestChange(Job job) {
         if (probeStart(job)) {
             return Optional.empty();
         }
         Optional<TenantUsage.Violation> violation = queue.waits().violation(job.getUid());
+        List<Relaxation> relaxations = Relaxation.of(
+                snapshot.state(), job, queue.reservationsConcerning(job).without(job.getUid()));
+        return smallest(relaxations, false)
+                .or(() -> new GuaranteedQuota(tracker()).isUnused(job.getTenant()) && !probeStartAsNew(job, true)
+                        ? smallest(relaxations, true)
+                        : Optional.empty())
+                .or(() -> violation
+                        .filter(exceeded -> exceeded.limit().isEmpty())
+                        .flatMap(exceeded -> higherQuota(job, exceeded)));
+    }
+
+    private Optional<Suggestion> smallest(List<Relaxation> relaxations, boolean reclaims) {
         Optional<Suggestion> best = Optional.empty();
         double bestSize = Double.MAX_VALUE;
-        for (Relaxation relaxation : Relaxation.of(
-                snapshot.state(), job, queue.reservationsConcerning(job).without(job.getUid()))) {
-            OptionalInt step = probeStartAsNew(relaxation.job().apply(relaxation.steps()))
+        for (Relaxation relaxation : relaxations) {
+            OptionalInt step = probeStartAsNew(relaxation.job().apply(relaxation.steps()), reclaims)
                     ? Bisection.first(
                             1,
                             relaxation.steps() + 1,
-                            next -> probeStartAsNew(relaxation.job().apply(next)))
+                            next -> probeStartAsNew(relaxation.job().apply(next), reclaims))
                     : OptionalInt.empty();
             if (step.isPresent() && relaxation.size().applyAsDouble(step.getAsInt()) < bestSize) {
                 int found = step.getAsInt();
                 bestSize = relaxation.size().applyAsDouble(found);
                 best = Optional.of(new Suggestion(
                         relaxation.constraint(),
-                        relaxation.text().apply(found),
+                        relaxation.text().apply(found) + (reclaims ? ", so that it reclaims its guarantee" : ""),
                         relaxation.job().apply(found),
                         Optional.empty()));
             }
         }
-        return best.or(() -> violation
-                .filter(exceeded -> exceeded.limit().isEmpty())
-                .flatMap(exceeded -> higherQuota(job, exceeded)));
+        return best;
     }
 
     private Optional<Suggestion> higherQuota(Job job, TenantUsage.Violation violation) {

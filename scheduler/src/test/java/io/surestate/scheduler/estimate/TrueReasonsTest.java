@@ -75,6 +75,16 @@ class TrueReasonsTest {
         cluster.tenant(tenant, fields -> fields.setGuaranteed(quota));
     }
 
+    @Test
+    void advisesAJobBeyondItsGuaranteeToShrinkToIt() {
+        rack("a", 4);
+        guarantee("t", devices("gpu", 16));
+        cluster.run(job("guest", "borrower", 4, 8, 0));
+
+        assertThat(runAndExplain(job("t", "large", 4, 8, 0)).getSuggestion())
+                .isEqualTo("set count to 2, so that it reclaims its guarantee");
+    }
+
     @ParameterizedTest
     @CsvSource({"anonymous, job kept-", "alice, a job of another tenant"})
     void saysThatProtectedJobsAreInEveryRack(String principal, String named) {
