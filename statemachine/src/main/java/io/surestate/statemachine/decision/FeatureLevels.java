@@ -388,7 +388,7 @@ public final class FeatureLevels {
     /** The sums of usage include memory. */
     public static final int SUMMED_MEMORY = 14;
 
-    /** Only its claimant or an admin withdraws a turn, or releases its hold with a plan. */
+    /** Only its claimant or an admin withdraws a turn, or releases its hold with a plan. The end of its job releases the hold too. */
     public static final int OWNED_TURNS = 14;
 
     /**

@@ -23,6 +23,7 @@ public final class DerivedChanges {
     private DerivedChanges() {}
 
     public static void settle(StateTransaction txn) {
+        Turns.releaseOfFinished(txn);
         changedNodes(txn).forEach(name -> {
             endHoldsOnFenced(txn, name);
             dropUselessSpares(txn, name);

@@ -18,10 +18,12 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobEdit;
+import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Gives the jobs of external schedulers their turn. The built-in queue plans a job with a claim like any other. Its gang then becomes a
@@ -117,6 +119,17 @@ final class Turns {
                 new JobEdit(txn, txn.state().job(job.getUid()).orElseThrow().job());
         edit.status().clearTurn();
         edit.commit();
+    }
+
+    /** Releases what is held for the jobs that this command has ended. */
+    static void releaseOfFinished(StateTransaction txn) {
+        if (txn.hasLevel(FeatureLevels.OWNED_TURNS)) {
+            txn.changes().stream()
+                    .flatMap(change ->
+                            change instanceof Change.JobFinished finished ? Stream.of(finished.job()) : Stream.empty())
+                    .toList()
+                    .forEach(job -> release(txn, job));
+        }
     }
 
     private static void release(StateTransaction txn, Job job) {

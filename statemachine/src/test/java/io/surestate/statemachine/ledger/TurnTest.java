@@ -225,6 +225,24 @@ class TurnTest {
     }
 
     @Test
+    void theEndOfAJobFreesWhatIsHeldForItsTurn() {
+        grantToAnn(FeatureLevels.OWNED_TURNS);
+
+        cluster.run(Commands.cancel("a"));
+
+        assertThat(states()).isEmpty();
+    }
+
+    @Test
+    void belowTheFeatureLevelTheHoldOutlastsItsJob() {
+        grantToAnn(FeatureLevels.OWNED_TURNS - 1);
+
+        cluster.run(Commands.cancel("a"));
+
+        assertThat(states()).containsExactly(AllocationState.ALLOCATION_STATE_HELD);
+    }
+
+    @Test
     void onlyPendingJobsOfThatSchedulerAndTenantAreClaimed() {
         String own = submit("own");
         String builtin = cluster.submit("builtin", Commands.gang(1)).getUid();
