@@ -6,6 +6,7 @@ import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.claim.GuaranteedQuota;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
@@ -49,7 +50,7 @@ final class SchedulingPass implements Capacity {
     private final PassParts parts;
     private final UsageTracker tracker;
     private final long now;
-    private final boolean yields;
+    private final Optional<OpenNodes> yielding;
     private final FairShare shares;
     /** Holds the tenants' usage, including this pass's placements and reserved quota. */
     private final TenantUsage quota;
@@ -84,9 +85,10 @@ final class SchedulingPass implements Capacity {
             boolean endedEarly,
             Optional<Job> waitingBorrower) {}
 
-    /** @param yields whether a borrower whose minimum run time could delay a guarantee waits. Only such guarantees are served after it */
-    SchedulingPass(PassParts parts, OpenNodes windows, NodeSignals signals, boolean yields) {
-        this.yields = yields;
+    /** @param yielding is what the last pass has left open, if a borrower waits whose minimum run time could delay a guarantee. Only such
+     *     guarantees are served after it */
+    SchedulingPass(PassParts parts, OpenNodes windows, NodeSignals signals, Optional<OpenNodes> yielding) {
+        this.yielding = yielding;
         this.parts = parts;
         this.tracker = parts.tracker();
         this.now = windows.calendar().now();
@@ -216,12 +218,13 @@ final class SchedulingPass implements Capacity {
             parts.budget().skipped();
         }
         found = !full && withinBudget ? search.search(entry, job) : Optional.empty();
-        boolean waits = found.isPresent() && yields && isProtectedBorrower(entry);
-        if (waits) {
-            waitingBorrower = waitingBorrower.or(() -> Optional.of(entry.job()));
+        if (found.isPresent() && yielding.isPresent() && waitingBorrower.isEmpty() && isProtectedBorrower(entry)) {
+            waitingBorrower = Optional.of(entry.job());
         }
         if (found.isPresent()
-                && (waits || !isCurrent(entry.job()) || parts.missedTurns().holdsBack(entry.job()))) {
+                && ((waitingBorrower.isPresent() && !passesBorrower(entry.job(), found.get()))
+                        || !isCurrent(entry.job())
+                        || parts.missedTurns().holdsBack(entry.job()))) {
             parts.scheduler().undo();
             found = Optional.empty();
         }
@@ -229,6 +232,18 @@ final class SchedulingPass implements Capacity {
             open.remove(requests);
         }
         return found.isPresent();
+    }
+
+    /** Behind a waiting borrower the pass reserves nothing, so a job must keep off all that the last one has reserved. */
+    private boolean passesBorrower(Job job, GangPlacement gang) {
+        int level = new GuaranteedQuota(tracker, quota).level(job, tracker.measure(gang));
+        OpenNodes last = yielding.orElseThrow().forPreemptionBy(job, level).without(job.getUid());
+        Reserved reserved = last.reservations().reserved();
+        return level > 0
+                && last.quota().isEmpty()
+                && reserved.consumables().isEmpty()
+                && gang.getPlacementsList().stream()
+                        .noneMatch(task -> reserved.nodes().contains(task.getNode()));
     }
 
     private boolean isProtectedBorrower(PendingJobs.Entry entry) {

@@ -71,13 +71,18 @@ final class Starts {
      * @param yields whether a borrower with a minimum run time waits, whose nodes no guarantee could reclaim at once
      */
     Result pass(long now, NodeSignals signals, boolean yields) {
-        List<OpenNodes.Kept> before = openNodes(now).kept();
-        SchedulingPass.Result pass = new SchedulingPass(parts, OpenNodes.at(tracker, now), signals, yields).run();
+        OpenNodes before = openNodes(now);
+        SchedulingPass.Result pass = new SchedulingPass(
+                        parts,
+                        OpenNodes.at(tracker, now),
+                        signals,
+                        Optional.of(before).filter(_ -> yields))
+                .run();
         uncommitted = pass.planned();
         passes++;
         searches = Optional.empty();
         record(pass.reservations(), pass.endedEarly());
-        if (!openNodes(now).kept().equals(before)) {
+        if (!openNodes(now).kept().equals(before.kept())) {
             tracker.memory().changed(Change.RESERVED);
         }
         if (!uncommitted.isEmpty()) {

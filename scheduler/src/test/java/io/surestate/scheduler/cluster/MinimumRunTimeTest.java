@@ -73,6 +73,19 @@ class MinimumRunTimeTest extends RackFixture {
     }
 
     @Test
+    void onlyWhatItsGuaranteeCoversPassesABorrower() {
+        cluster.nodes(2, "a", 4).minimumRunTime(10 * MINUTE);
+        guarantee("t", 4);
+        Job.Builder borrower = job("guest", "borrower", 1, 4, 0);
+        borrower.getSpecBuilder().setPriority(5);
+        cluster.submit(borrower);
+
+        cluster.run(elastic(1, gang(2)));
+
+        assertThat(cluster.runningNames()).containsExactlyInAnyOrder("borrower", "gang");
+    }
+
+    @Test
     void shortBorrowersDoNotKeepAGangFromGrowingToItsGuarantee() {
         cluster.nodes(2, "a", 4).minimumRunTime(15 * MINUTE);
         guarantee("t", 8);

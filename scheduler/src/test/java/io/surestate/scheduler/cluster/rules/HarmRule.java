@@ -72,7 +72,10 @@ record HarmRule(Findings findings, Model model, Step step) {
         checkCost(Check.HARM_IS_NEAR_LEAST, all, hasData ? copy : 0);
         if (holders != 0) {
             findings.decided(Extra.DATA_SETS, () -> hasData);
-            checkCost(Check.COPY_OF_DATA_COUNTS_AS_HARM, nearData, hasData ? 0 : -copy);
+            // On the copy's nodes, a job of higher priority is spared for one of its tenant that runs elsewhere.
+            if (!hasData || nearData.cheapest().flatMap(all::withLowerPriority).isEmpty()) {
+                checkCost(Check.COPY_OF_DATA_COUNTS_AS_HARM, nearData, hasData ? 0 : -copy);
+            }
         }
     }
 
