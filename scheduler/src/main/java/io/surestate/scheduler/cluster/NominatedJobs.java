@@ -60,7 +60,7 @@ final class NominatedJobs {
         return List.of();
     }
 
-    /** The job gets at least the tasks and the guarantee that it was nominated for, on no more domains, unless it waits for an overdue task. */
+    /** The job gets at least the tasks and the guarantee that it was nominated for, on no more domains. */
     private Optional<GangPlacement> place(Job job, OpenNodes open) {
         List<Allocation> nominated = List.copyOf(tracker.state().nominatedFor(job.getUid()));
         TenantUsage.Held held = tracker.held(nominated);
@@ -68,7 +68,6 @@ final class NominatedJobs {
                 .map(node -> tracker.spec(node).getDomainsList())
                 .distinct()
                 .count();
-        boolean stuck = tracker.stops().holdUp(tracker.state(), job.getUid(), open.now());
         Claimant any = Claimant.starting(tracker, job);
         TenantUsage others = tracker.usage().overlay();
         others.add(any.accounts(), held, -1, 0);
@@ -92,14 +91,9 @@ final class NominatedJobs {
         if (placed.isPresent() && enough.isEmpty()) {
             parts.scheduler().undo();
         }
-        return enough.or(() -> stuck
-                        ? open.forPreemptionBy(job, 0)
-                                .place(parts.scheduler(), open.elsewhere(job), others)
-                                .placement()
-                        : Optional.empty())
-                .map(gang -> gang.toBuilder()
-                        .setSupersede(true)
-                        .setPredictedRunMillis(job.getStatus().getPredictedRunMillis())
-                        .build());
+        return enough.map(gang -> gang.toBuilder()
+                .setSupersede(true)
+                .setPredictedRunMillis(job.getStatus().getPredictedRunMillis())
+                .build());
     }
 }

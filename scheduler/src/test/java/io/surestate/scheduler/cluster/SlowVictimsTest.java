@@ -161,6 +161,21 @@ class SlowVictimsTest {
     }
 
     @Test
+    void aClaimantByPriorityJoinsItsFreeNodeWithOneThatHasComeFree() {
+        cluster.nodes(2, "h", 4).tenant("lab", tenant -> tenant.setPreemptLowerPriority(true));
+        cluster.run(job("lab", "low", 1, 4, 0));
+        cluster.hang("low");
+        Job.Builder urgent = job("lab", "urgent", 2, 4, 0);
+        urgent.getSpecBuilder().setPriority(1);
+        cluster.run(urgent);
+        cluster.pass(SECOND);
+
+        cluster.nodes(1, "new", 4).pass(2 * MINUTE);
+
+        assertThat(cluster.nodesOf("urgent")).containsExactlyInAnyOrder("h-1", "new-0");
+    }
+
+    @Test
     void theBackfillReservationLeavesTheNodeOfAnOverdueTask() {
         cluster.nodes(2, "h", 4);
         cluster.run(job("t", "hangs", 1, 4, 0));

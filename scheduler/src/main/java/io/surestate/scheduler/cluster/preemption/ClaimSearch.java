@@ -90,6 +90,11 @@ final class ClaimSearch {
         return byClass || byPriority ? byAnyRight(plan, Extent.ALL, Optional.empty()) : Optional.empty();
     }
 
+    /** Returns a place for which nobody needs to stop, and so no right is needed. */
+    Optional<Preemption> withoutVictims(PreemptionPlan plan) {
+        return find(plan, rights(0, Extent.BORROWERS), List.of());
+    }
+
     /**
      * Returns a preemption on the nodes that have the claimant's data sets, if there is one that is as close and as mild. It may do as
      * much more harm as the copy would, for which the claimant is taken to idle {@link #COPY_MILLIS}.

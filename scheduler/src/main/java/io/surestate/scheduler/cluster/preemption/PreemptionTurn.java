@@ -77,7 +77,7 @@ final class PreemptionTurn implements QueueVisitor {
                 .forEach(entry -> holders.put(entry.job().getUid(), entry));
     }
 
-    /** Looks for other victims for a job whose own do not stop. Call it before all other offers. */
+    /** Looks for free nodes or other victims for a job whose own do not stop. Call it before all other offers. */
     void offerAgain(JobEntry entry) {
         Job job = entry.job();
         Claimants key = new FailedClaims.Nominated(job.getUid());
@@ -240,7 +240,9 @@ final class PreemptionTurn implements QueueVisitor {
             return Optional.empty();
         }
         ClaimSearch search = new ClaimSearch(open, claimant, least, usage());
-        if (!search.hasRights()) {
+        // A queued job gets free nodes from the pass, which a nominated one has left.
+        boolean leavesVictims = key instanceof FailedClaims.Nominated && claimant.kind() == Claimant.Kind.START;
+        if (!search.hasRights() && !leavesVictims) {
             failed.hasNoRights(key, priority);
             return Optional.empty();
         }
@@ -251,8 +253,10 @@ final class PreemptionTurn implements QueueVisitor {
             full = true;
             return Optional.empty();
         }
-        Optional<Preemption> found =
-                search.find(begun).filter(wanted).map(mildest -> search.nearData(begun, mildest, signals));
+        Optional<Preemption> found = search.find(begun)
+                .or(() -> leavesVictims ? search.withoutVictims(begun) : Optional.empty())
+                .filter(wanted)
+                .map(mildest -> search.nearData(begun, mildest, signals));
         searches += search.searches();
         preemptor.block(
                 job,

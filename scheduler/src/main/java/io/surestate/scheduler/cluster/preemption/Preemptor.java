@@ -62,6 +62,7 @@ public final class Preemptor {
     public void reconsider(ClusterTime now) {
         if (!tracker.tree().created().isEmpty()
                 || tracker.rules().hasPreemption()
+                || !tracker.state().nominatedJobs().isEmpty()
                 || !tracker.state().policy().reservations().isEmpty()) {
             dueAt = dueAt.min(notBefore.max(now));
         }

@@ -13,6 +13,8 @@ enum Corner {
 
     /** Free nodes would not give a job an IMEX channel, so others may take them. */
     WAIT_FOR_CHANNEL_KEEPS_NO_NODE(2, "waits for an IMEX channel keeps no node"),
+    /** A gang that is kept close tries the copies of its data sets in one outer domain at a time. */
+    COPIES_IN_SEVERAL_OUTER_DOMAINS(1, "seeks copies of its data sets in one outer domain"),
     /** A gang that exceeds the maximum of one device model is tried on fewer nodes of that model, but not on each mix of models. */
     MAXIMUM_NEEDS_MIX_OF_MODELS(2, "not every mix of models is tried"),
 

@@ -6,6 +6,7 @@ import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Turn;
 import io.surestate.log.v1.ClaimTurns;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Tick;
@@ -38,10 +39,18 @@ record ExternalSchedulers(Driver driver) {
                         .setPrincipal(job.getName().substring(0, 1))
                         .setClaimTurns(
                                 ClaimTurns.newBuilder().setScheduler(scheduler).addClaim(job.getUid())));
-            } else if (scheduler.equals(PROMPT) || status.getTurn().getMissed() >= 2) {
+            } else if ((scheduler.equals(PROMPT) || status.getTurn().getMissed() >= 2)
+                    && !isCordoned(status.getTurn())) {
                 driver.cluster.takeTurn(job.getUid());
             }
         }
+    }
+
+    /** The ledger would refuse to confirm such a turn, so it passes. */
+    private boolean isCordoned(Turn turn) {
+        return driver.state().heldBy(turn.getHold()).stream()
+                .anyMatch(held ->
+                        driver.state().node(held.getNode()).orElseThrow().cordoned());
     }
 
     /** Returns when the next turn passes. */

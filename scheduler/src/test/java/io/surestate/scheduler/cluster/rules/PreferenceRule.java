@@ -46,6 +46,12 @@ record PreferenceRule(Findings findings, Model model, Step step) {
                         .anyMatch(one -> one.reserved().nodes().contains(host.name()));
     }
 
+    /** Each rack that is an NVLink domain is an outer domain of its own. */
+    private static boolean isInOuterDomains(List<Host> hosts) {
+        return hosts.getFirst().equipment().channels() > 0
+                && hosts.stream().map(Host::rack).distinct().count() > 1;
+    }
+
     private void check(Check check, Taker taker, int preferred) {
         Optional<List<Host>> better = (Held.nodes(step.placed()) & ~preferred) == 0
                 ? Optional.empty()
@@ -56,7 +62,12 @@ record PreferenceRule(Findings findings, Model model, Step step) {
         findings.check(
                 check,
                 model,
-                better.isEmpty(),
+                better.isEmpty()
+                        || findings.excuses(
+                                Corner.COPIES_IN_SEVERAL_OUTER_DOMAINS,
+                                check == Check.STARTS_PREFER_THEIR_DATA
+                                        && taker.isClose()
+                                        && isInOuterDomains(better.get())),
                 () -> step + ", but it fits on "
                         + better.orElseThrow().stream().map(Host::name).toList());
     }

@@ -103,10 +103,29 @@ record SlowStopRule(Findings findings) implements Observer {
                 .setSpec(gang.spec())
                 .build());
         branch.pause();
+        // Later plans, and the order of the new queue, may favor it for other reasons.
+        int reserved = Host.mask(driver.reservations().stream()
+                .filter(one -> one.job().getSpec().getPriority() >= gang.spec().getPriority())
+                .flatMap(one -> one.reserved().nodes().stream())
+                .toList());
+        boolean starts = branch.plans.stream()
+                .limit(1)
+                .map(plan -> plan.getValue().getGangs(0))
+                .anyMatch(first -> first.getJobUid().equals(again.getUid())
+                        && (!first.getEvictionsList().isEmpty()
+                                || (Host.mask(first.getPlacementsList().stream()
+                                                        .map(Placement::getNode)
+                                                        .toList())
+                                                & reserved)
+                                        == 0));
         findings.check(
                 Check.CLAIMANTS_TURN_TO_OTHER_VICTIMS,
                 Model.of(driver),
-                Model.of(branch).gang(again.getUid()).filter(Gang::running).isEmpty(),
+                !starts
+                        || Model.of(branch)
+                                .gang(again.getUid())
+                                .filter(Gang::running)
+                                .isEmpty(),
                 () -> gang.job().getName() + " waits, and would start if it were submitted again\n"
                         + Descriptions.of(Model.of(branch)));
     }
