@@ -7,6 +7,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the rules of the queue on small random clusters, against exhaustive search. {@code -Drules.seeds=100000} makes a long run, from
@@ -48,6 +50,14 @@ class QueueRulesTest {
     @Tag("scheduling")
     void theRulesHoldOnClustersWhoseVictimsHang() {
         checkAll(LongStream.of(2_000_073, 3_000_039, 3_000_057, 3_000_257, 3_202_473, 3_202_533, 3_203_275));
+    }
+
+    /** The manual names these. A cluster that has come right moves to the tests above. */
+    @ParameterizedTest
+    @CsvSource({"3300767, STARTS_PREFER_THEIR_DATA", "3302015, ADVICE_STARTS_JOB", "3302555, ADVICE_STARTS_JOB"})
+    @Tag("scheduling")
+    void aKnownFailureViolatesOnlyItsCheck(long seed, Check check) {
+        assertThat(Checker.check(seed, Defect.NONE).violated()).containsExactly(check);
     }
 
     private static void checkRange(long defaultFirst, int defaultCount) {
