@@ -88,7 +88,7 @@ final class Mutants {
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
-                        4,
+                        6,
                         List.of(server(
                                 "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
@@ -101,7 +101,7 @@ final class Mutants {
                                 server("subsystem.node.session.LeaseGrants", ".filter(NodeEntry::ready)", ""))),
                 new Mutant(
                         "the lease of a suspected node is renewed ahead of the leader loop",
-                        4,
+                        35,
                         List.of(server(
                                 "subsystem.node.session.LeaseGrants",
                                 "renewableNode(session.hello())",
