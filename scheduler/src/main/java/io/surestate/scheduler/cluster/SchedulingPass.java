@@ -85,8 +85,10 @@ final class SchedulingPass implements Capacity {
             boolean endedEarly,
             Optional<Job> waitingBorrower) {}
 
-    /** @param yielding is what the last pass has left open, if a borrower waits whose minimum run time could delay a guarantee. Only such
-     *     guarantees are served after it */
+    /**
+     * @param yielding is what the last pass has left open. If it is given, a borrower with a minimum run time waits, and only the
+     *     guarantees of other tenants are served after it
+     */
     SchedulingPass(PassParts parts, OpenNodes windows, NodeSignals signals, Optional<OpenNodes> yielding) {
         this.yielding = yielding;
         this.parts = parts;

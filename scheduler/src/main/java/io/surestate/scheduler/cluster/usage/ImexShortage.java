@@ -70,17 +70,11 @@ public final class ImexShortage {
             return Optional.of(all);
         }
         Map<String, OptionalInt> own = new TreeMap<>();
-        return without(
-                all,
-                (node, domain) ->
-                        own.computeIfAbsent(domain, first -> ImexChannels.heldBy(state, job.getUid(), first)).stream()
-                                .anyMatch(number -> ImexChannels.offers(
-                                        state.node(node)
-                                                .orElseThrow()
-                                                .node()
-                                                .getSpec()
-                                                .getImexChannels(),
-                                        number)));
+        return without(all, (node, domain) -> {
+            int channels = state.node(node).orElseThrow().node().getSpec().getImexChannels();
+            OptionalInt number = own.computeIfAbsent(domain, _ -> ImexChannels.heldBy(state, job.getUid(), domain));
+            return number.isPresent() && ImexChannels.offers(channels, number.getAsInt());
+        });
     }
 
     /** @param served tells by its name and domain whether a node has a channel for the job after all */
