@@ -57,7 +57,7 @@ class CommittedPlansTest {
                 assertThat(server.core()
                                 .scheduling()
                                 .reason(server.core().applyLoop().views().newest(), job))
-                        .hasValueSatisfying(why -> assertThat(why).matches("(fragmentation: [^;]+; )?group g: .+"));
+                        .hasValueSatisfying(why -> assertThat(why).matches("(fragmentation: [^;]+; )?(its GPUs must be of one vendor, [^;]+; with x, )?group g: .+"));
             }
         }
         Statistics.coverage(coverage -> {
