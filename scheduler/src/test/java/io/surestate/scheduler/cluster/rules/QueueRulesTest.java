@@ -54,7 +54,12 @@ class QueueRulesTest {
 
     /** The manual names these. A cluster that has come right moves to the tests above. */
     @ParameterizedTest
-    @CsvSource({"3300767, STARTS_PREFER_THEIR_DATA", "3302015, ADVICE_STARTS_JOB", "3302555, ADVICE_STARTS_JOB", "2090310027329618564, NO_GROWTH_FITS_AT_REST"})
+    @CsvSource({
+        "3300767, STARTS_PREFER_THEIR_DATA",
+        "3302015, ADVICE_STARTS_JOB",
+        "3302555, ADVICE_STARTS_JOB",
+        "2090310027329618564, NO_GROWTH_FITS_AT_REST"
+    })
     @Tag("scheduling")
     void aKnownFailureViolatesOnlyItsCheck(long seed, Check check) {
         assertThat(Checker.check(seed, Defect.NONE).violated()).containsExactly(check);

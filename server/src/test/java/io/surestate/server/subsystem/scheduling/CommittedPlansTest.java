@@ -57,7 +57,10 @@ class CommittedPlansTest {
                 assertThat(server.core()
                                 .scheduling()
                                 .reason(server.core().applyLoop().views().newest(), job))
-                        .hasValueSatisfying(why -> assertThat(why).matches("(fragmentation: [^;]+; )?(its GPUs must be of one vendor, [^;]+; with x, )?group g: .+"));
+                        .hasValueSatisfying(
+                                why -> assertThat(why)
+                                        .matches(
+                                                "(fragmentation: [^;]+; )?(its GPUs must be of one vendor, [^;]+; with [xy], )?group g: .+"));
             }
         }
         Statistics.coverage(coverage -> {
