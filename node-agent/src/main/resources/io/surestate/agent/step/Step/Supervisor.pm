@@ -75,7 +75,8 @@ sub watch {
     $self->reap;
     $self->obey(@{$_}) for $self->{control}->requests;
     # Processes get SIGTERM only once, since a second one would interrupt their handlers.
-    $self->terminate_ranks if !$self->were_ranks_terminated && $self->must_end;
+    $self->terminate_ranks if !$self->were_ranks_terminated
+        && ($self->has_ranks && $self->reached_limit || $self->is_cancelled || $self->mpi_failure || $self->{exit_code} && $self->{plan}{'kill-on-bad-exit'});
     kill KILL => $self->processes if $self->{kill_at} && time > $self->{kill_at};
     return;
 }
@@ -143,12 +144,6 @@ sub report_stragglers {
 sub epilogs {
     my ($self) = @_;
     return $self->{epilogs} ? $self->{epilogs}->poll : ();
-}
-
-# Any one of these conditions ends all processes of the step.
-sub must_end {
-    my ($self) = @_;
-    return $self->has_ranks && $self->reached_limit || $self->is_cancelled || $self->mpi_failure || $self->{exit_code} && $self->{plan}{'kill-on-bad-exit'};
 }
 
 # Returns the option, --time or --wait, whose limit has passed.
@@ -330,12 +325,6 @@ sub terminate_ranks {
     return;
 }
 
-# A step that is ending early does not wait for the ranks of other nodes.
-sub is_ending_early {
-    my ($self) = @_;
-    return $self->{exit_code} || $self->were_ranks_terminated || $self->is_cancelled || $self->reached_limit;
-}
-
 sub finish {
     my ($self) = @_;
     if ($self->{pump}) {
@@ -344,7 +333,8 @@ sub finish {
     }
     my $has_all_output = $self->{output}->finish;
     unlink $self->{directory}->path(INPUT_FILE);
-    $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
+    # A step that is ending early does not wait for the ranks of other nodes.
+    $self->{open_mpi}->finish(sub { $self->{exit_code} || $self->were_ranks_terminated || $self->is_cancelled || $self->reached_limit }) if $self->{open_mpi};
     $self->{exit_code} ||= 1 if !$has_all_output;
     $self->{exit_code} ||= 1 if $self->{container} && !$self->{container}->leave;
     kill_descendants() if $self->{kill_at};

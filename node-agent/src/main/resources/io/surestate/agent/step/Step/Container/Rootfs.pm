@@ -60,13 +60,6 @@ sub is_all_root {
     return $ids == 1 && $read->(unpack('Q<', $read->($table, 8)), 6) eq pack 'vV', UNCOMPRESSED | 4, 0;
 }
 
-# Returns the program that reads an image, and its options. squashfuse_ll is faster, but cannot give other owners' files to root.
-sub reader_of {
-    my ($file) = @_;
-    my $is_installed = grep { -x "$_/squashfuse_ll" } split /:/, Step::Container::SYSTEM_PATH;
-    return $is_installed && is_all_root($file) ? (squashfuse_ll => 'ro,allow_other') : (squashfuse => $SQUASHFUSE_OPTIONS);
-}
-
 # Enters a new user namespace, in which this process has the first ids.
 sub unshare_users {
     my ($uid, $gid, $outer_uid, $outer_gid) = @_;
@@ -104,7 +97,9 @@ sub mount_squashfs {
     # It finds the agent's device at the usual path, in a /dev of its own.
     my $own_device = -c $device && !sysopen my $usual, '/dev/fuse', O_RDWR;
     call(mount => parent_of($device), '/dev', 0, MS_BIND, 0) if $own_device;
-    my ($program, $options) = reader_of($file);
+    # squashfuse_ll is faster, but cannot give other owners' files to root.
+    my $has_faster = grep { -x "$_/squashfuse_ll" } split /:/, Step::Container::SYSTEM_PATH;
+    my ($program, $options) = $has_faster && is_all_root($file) ? (squashfuse_ll => 'ro,allow_other') : (squashfuse => $SQUASHFUSE_OPTIONS);
     my $pid = spawn("$scratch/log", sub {
         fcntl $file, F_SETFD, 0;
         %ENV = (PATH => Step::Container::SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN});

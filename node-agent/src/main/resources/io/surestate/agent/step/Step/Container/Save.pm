@@ -22,18 +22,13 @@ sub check {
     return;
 }
 
-sub quoted {
-    my ($word) = @_;
-    return q{'} . $word =~ s/'/'\\''/gr . q{'};
-}
-
 # An OCI image has its variables, directory and entry point outside its files. Returns the files in which enroot keeps them.
 sub configuration_files {
     my ($config) = @_;
     my $directory = $config->{directory}[0] =~ s/(["\\\$`])/\\$1/gr;
     return (
         environment => join('', map { "$_\n" } grep { !/\n/ } @{ $config->{variable} // [] }),
-        rc => qq(cd "$directory" && unset OLDPWD || exit 1\nexec ) . join(' ', (map { quoted($_) } @{ $config->{entrypoint} // [] }), qq("\$\@"\n)),
+        rc => qq(cd "$directory" && unset OLDPWD || exit 1\nexec ) . join(' ', (map { q{'} . s/'/'\\''/gr . q{'} } @{ $config->{entrypoint} // [] }), qq("\$\@"\n)),
     );
 }
 

@@ -53,16 +53,14 @@ sub open_input {
     }
     if (-f STDIN ? -s _ > WHOLE_INPUT_BYTES_MAX : readlink('/proc/self/fd/0') ne '/dev/null') {
         $directory->store(PLAN_FILE, "stream 1\0", $directory->load(PLAN_FILE));
-        return start_child(\&feed_input);
+        return start_child(sub {
+            $SIG{$_} = 'IGNORE' for qw(TTIN QUIT), keys %NUMBERS;
+            require Step::Mode::Feed;
+            Step::Mode::Feed::feed_all(Step::Directory->create($directory->id . INPUT_SUFFIX));
+        });
     }
     local $/ = undef;
     return $directory->store(INPUT_FILE, readline STDIN);
-}
-
-sub feed_input {
-    $SIG{$_} = 'IGNORE' for qw(TTIN QUIT), keys %NUMBERS;
-    require Step::Mode::Feed;
-    return Step::Mode::Feed::feed_all(Step::Directory->create($directory->id . INPUT_SUFFIX));
 }
 
 sub start_child {
