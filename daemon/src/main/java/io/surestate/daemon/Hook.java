@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An operator's program, named in the configuration file of this host. It gets a JSON object on standard input and a few variables,
@@ -57,6 +60,8 @@ public record Hook(Path program, Duration timeLimit) {
 
     private static final String SUPERVISOR = supervisor();
 
+    private static final String NO_RESULT = "no result, since its supervisor was killed or the machine went down";
+
     public Hook {
         if (!program.isAbsolute()) {
             throw new IllegalArgumentException("program: " + program + " (expected: an absolute path)");
@@ -75,14 +80,23 @@ public record Hook(Path program, Duration timeLimit) {
     public record Call(
             String event, String idempotencyKey, Path lock, Map<String, ?> input, Map<String, String> environment) {}
 
+    /** What ended a run. */
+    public enum End {
+        /** The hook's exit, its time limit, or a signal to it alone. */
+        ORDINARY,
+        /** SIGTERM to both the hook and its supervisor, as in a shutdown. Only a run with a record can tell. */
+        SHUTDOWN,
+        /** The supervisor did not see the end. */
+        UNKNOWN
+    }
+
     /**
      * How a run ended.
      *
      * @param failure one line with the exit status and the end of the output, or the answer's {@code message}; empty = it passed
-     * @param signalled whether a signal from elsewhere ended it
-     * @param answer its standard output if that is a JSON object, else an empty one
+     * @param answer its standard output if that is a JSON object, else an empty one; a run with a record may also answer in one line
      */
-    public record Result(String failure, boolean signalled, JsonNode answer) {
+    public record Result(String failure, End end, JsonNode answer) {
         /** Of a hook that could not be run. */
         public static Result notRun(String reason) {
             return of(line("cannot be run", reason));
@@ -90,7 +104,7 @@ public record Hook(Path program, Duration timeLimit) {
 
         /** With this failure, or passed if that is empty, and without an answer. */
         public static Result of(String failure) {
-            return new Result(failure, false, JSON.createObjectNode());
+            return new Result(failure, End.ORDINARY, JSON.createObjectNode());
         }
 
         public boolean passed() {
@@ -100,6 +114,16 @@ public record Hook(Path program, Duration timeLimit) {
 
     /** Runs the hook and waits for its end. */
     public Result run(Call call) {
+        return run(call, List.of());
+    }
+
+    /** Runs the hook as {@link #run(Call)} does, and has its supervisor keep the result in a file in the directory of the lock, where {@link #recorded} finds it. */
+    public Result run(Call call, Path record) {
+        Result result = run(call, List.of(record.toString()));
+        return result.end() == End.UNKNOWN ? recorded(call.idempotencyKey(), call.lock(), record) : result;
+    }
+
+    private Result run(Call call, List<String> record) {
         ObjectNode input =
                 JSON.createObjectNode().put("event", call.event()).put("idempotencyKey", call.idempotencyKey());
         call.input().forEach((name, value) -> input.set(name, JSON.valueToTree(value)));
@@ -117,47 +141,93 @@ public record Hook(Path program, Duration timeLimit) {
         environment.put("SURESTATE_HOOK", call.event());
         environment.put("SURESTATE_IDEMPOTENCY_KEY", call.idempotencyKey());
         environment.put("HOOK_INPUT", text);
-        return supervise(List.of(call.lock().toString(), program.toString()), environment);
+        return supervise(
+                call.lock(),
+                Stream.concat(Stream.of(program.toString()), record.stream()).toList(),
+                environment,
+                !record.isEmpty());
     }
 
-    /** Waits until a run with this lock has ended, such as one that an earlier process started. Fails if it does not. */
-    public Result await(Path lock) {
-        return supervise(List.of(lock.toString()), Map.of());
+    /** Waits until no run holds the lock, and returns the result that the run with this key has left, also under an earlier process. */
+    public Result recorded(String idempotencyKey, Path lock, Path record) {
+        Result waited = supervise(lock, List.of("true"), Map.of(), false);
+        if (!waited.passed()) {
+            return waited;
+        }
+        try {
+            String[] parts =
+                    Files.readString(record, StandardCharsets.ISO_8859_1).split("\n", 2);
+            if (parts.length == 2 && parts[0].equals(parts[1].chars().sum() + " " + idempotencyKey)) {
+                return result(new String(parts[1].getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8), true);
+            }
+            return unknown("no result, since " + record + " is damaged");
+        } catch (NoSuchFileException absent) {
+            return unknown(NO_RESULT);
+        } catch (IOException e) {
+            return unknown(line("no result", e.toString()));
+        }
     }
 
-    private Result supervise(List<String> lockAndProgram, Map<String, String> environment) {
+    private static Result unknown(String failure) {
+        return new Result(failure, End.UNKNOWN, JSON.createObjectNode());
+    }
+
+    private Result supervise(
+            Path lock, List<String> programAndRecord, Map<String, String> environment, boolean recorded) {
         List<String> arguments = new ArrayList<>(List.of(
-                "-e", SUPERVISOR, Double.toString(timeLimit.toMillis() / 1e3), Integer.toString(OUTPUT_BYTES_MAX)));
-        arguments.addAll(lockAndProgram);
+                "-e",
+                SUPERVISOR,
+                Double.toString(timeLimit.toMillis() / 1e3),
+                Integer.toString(OUTPUT_BYTES_MAX),
+                lock.toString()));
+        arguments.addAll(programAndRecord);
         Duration limit = timeLimit.multipliedBy(2).plus(SUPERVISION);
         Program.Bounds bounds =
                 new Program.Bounds(Program.Bounds.ofSystem(limit).searchPath(), limit, 3 * OUTPUT_BYTES_MAX);
-        Program.Result result = new Program("perl", bounds, environment).run(arguments);
-        if (result instanceof Program.Output output) {
-            String[] parts = output.text().split("\0", -1);
-            return parts.length == 3
-                    ? result(parts[0], parts[1], parts[2])
-                    : Result.notRun("its supervisor gave no result");
-        }
-        return Result.notRun(
-                result instanceof Program.Failed failed
-                        ? failed.reason().replace(SUPERVISOR, program.toString())
-                        : "perl: no such program (expected: one in " + bounds.searchPath() + ")");
+        return switch (new Program("perl", bounds, environment).run(arguments)) {
+            case Program.Output output -> result(output.text(), recorded);
+            case Program.Failed failed when failed.timedOut() -> unknown("no result, since its supervisor was killed");
+            case Program.Failed failed -> Result.notRun(failed.reason().replace(SUPERVISOR, program.toString()));
+            case Program.Missing _ ->
+                Result.notRun("perl: no such program (expected: one in " + bounds.searchPath() + ")");
+        };
     }
 
-    private Result result(String end, String errors, String output) {
-        JsonNode answer = answer(output);
+    private Result result(String printed, boolean recorded) {
+        String[] parts = printed.split("\0", -1);
+        if (parts.length != 3) {
+            return unknown("no result from its supervisor");
+        }
+        String end = parts[0];
+        String output = parts[2];
+        JsonNode answer = recorded ? answerAmongLines(output) : answer(output);
         if (end.equals("exit 0")) {
-            return new Result("", false, answer);
+            return new Result("", End.ORDINARY, answer);
         }
         String how = switch (end) {
             case "timeout" -> "timed out after " + DurationText.of(timeLimit);
             case "busy" -> "an earlier run has not ended";
+            case "shutdown" -> "killed by a shutdown";
+            case "running" -> NO_RESULT;
             default -> end.replace("exit", "exit code").replace("signal", "killed by signal");
         };
         String said =
-                answer.path("message").isTextual() ? answer.path("message").asText() : output + "\n" + errors;
-        return new Result(line(how, said), end.startsWith("signal"), answer);
+                answer.path("message").isTextual() ? answer.path("message").asText() : output + "\n" + parts[1];
+        End kind = switch (end) {
+            case "shutdown" -> End.SHUTDOWN;
+            case "running" -> End.UNKNOWN;
+            default -> End.ORDINARY;
+        };
+        return new Result(line(how, said), kind, answer);
+    }
+
+    /** A hook that installs packages cannot keep its output free of other text, so its last line on rebooting counts too. */
+    private static JsonNode answerAmongLines(String output) {
+        return output.lines()
+                .filter(line -> line.startsWith("{"))
+                .map(Hook::answer)
+                .filter(answer -> answer.has("rebooting"))
+                .reduce(answer(output), (earlier, later) -> later);
     }
 
     private static JsonNode answer(String output) {

@@ -1,20 +1,21 @@
 #!/usr/bin/env perl
 # Supervises one run of a hook. It outlives the daemon that started it, so the time limit holds and the hook's output has a reader.
-#   perl -e THIS SECONDS BYTES LOCK PROGRAM    with the hook's standard input in HOOK_INPUT; without PROGRAM it only waits for LOCK
+#   perl -e THIS SECONDS BYTES LOCK PROGRAM [RECORD]    with the hook's standard input in HOOK_INPUT
 # Prints how the hook ended, the last BYTES of its standard error and those of its standard output, separated by NUL.
+# RECORD, a file in the directory LOCK, gets the same while the lock is held, after a line with the sum of its bytes and the idempotency key.
 use strict;
 use warnings;
-use Fcntl qw(LOCK_EX LOCK_NB);
+use Fcntl qw(LOCK_EX LOCK_NB O_CREAT O_SYNC O_TRUNC O_WRONLY);
+use IO::Handle;
 use POSIX qw(WNOHANG);
 
 use constant { STEP_SECONDS => 0.02, KILL_SECONDS => 1, READ_BYTES => 65536 };
 
-my ($seconds, $bytes, $lock, $program) = @ARGV;
+my ($seconds, $bytes, $lock, $program, $record_path) = @ARGV;
 my $input = delete $ENV{HOOK_INPUT} // '';
-my $tick = POSIX::sysconf(POSIX::_SC_CLK_TCK());
 
 # Monotonic.
-sub now { return (POSIX::times())[0] / $tick }
+sub now { return (POSIX::times())[0] / POSIX::sysconf(POSIX::_SC_CLK_TCK()) }
 
 sub pause { return select undef, undef, undef, STEP_SECONDS }
 
@@ -30,7 +31,6 @@ sub take_lock {
 }
 
 my $locked = take_lock();
-print "exit 0\0\0" and exit unless defined $program;
 
 # Returns the hook's pid, and the pipes of its input, output and errors.
 sub start {
@@ -50,6 +50,9 @@ sub start {
     return $pid, $to_hook, $output, $errors;
 }
 
+# A shutdown sends SIGTERM to every process, and then leaves time for the record.
+my $terminated;
+$SIG{TERM} = sub { $terminated = 1 } if $record_path;
 my ($hook, $in_end, $out, $err) = start();
 $SIG{PIPE} = 'IGNORE';
 fcntl $in_end, Fcntl::F_SETFL(), Fcntl::O_NONBLOCK();
@@ -74,18 +77,37 @@ sub exchange {
     return 1;
 }
 
-my ($end, $until) = ('', now() + $seconds);
-while (!$end && now() < $until) {
-    exchange(STEP_SECONDS);
-    $end = $? & 127 ? 'signal ' . ($? & 127) : 'exit ' . ($? >> 8) if waitpid($hook, WNOHANG) == $hook;
+# Returns the result, and replaces the record by it.
+sub conclude {
+    my ($how) = @_;
+    my $result = join "\0", $how, map { $_->{tail} =~ tr/\0/ /r } @outputs;
+    $record_path and sysopen my $file, "$record_path.tmp", O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0600 or return $result;
+    syswrite $file, unpack('%32C*', $result) . " $ENV{SURESTATE_IDEMPOTENCY_KEY}\n$result";
+    rename "$record_path.tmp", $record_path and $locked and $locked->sync;
+    return $result;
 }
+
+# Returns how the hook ended, or nothing at its time limit. A hook that announces a reboot may never end, so that is recorded at once.
+sub await_hook {
+    my ($until, $announced) = (now() + $seconds);
+    while (waitpid($hook, WNOHANG) != $hook) {
+        return '' if now() > $until;
+        $announced = conclude('running') if exchange(STEP_SECONDS) && !$announced && $outputs[1]{tail} =~ /"rebooting"\s*:\s*true[^}]*\}/;
+    }
+    return 'exit ' . ($? >> 8) unless $? & 127;
+    sleep KILL_SECONDS if $record_path && $? == POSIX::SIGTERM() && !$terminated;    # The signal may reach the hook first.
+    return $terminated && $? == POSIX::SIGTERM() ? 'shutdown' : 'signal ' . ($? & 127);
+}
+
+my $end = await_hook();
 kill KILL => -$hook;
 kill KILL => $hook unless $end;
 
 # A process that has left the hook's session may write for ever, or never close its end.
 for (1 .. 32) { exchange(0) or last }
+my $result = conclude($end || 'timeout');
 
-$until = now() + KILL_SECONDS;
+my $until = now() + KILL_SECONDS;
 pause() while (waitpid($hook, WNOHANG), kill 0, -$hook) && !$end && now() < $until;
 if (!$end && kill(0, -$hook) && !(fork // 1)) {
     # Stuck in the kernel. Holding the lock keeps further runs from piling up behind it.
@@ -95,4 +117,4 @@ if (!$end && kill(0, -$hook) && !(fork // 1)) {
     sleep 1 while kill 0, -$hook;
     POSIX::_exit(0);
 }
-print join "\0", $end || 'timeout', map { $_->{tail} =~ tr/\0/ /r } @outputs;
+print $result;

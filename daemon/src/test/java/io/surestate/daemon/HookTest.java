@@ -71,7 +71,7 @@ class HookTest {
         assertThat(run("echo '{\"message\": \"fan 2\"}'; echo noise >&2; exit 1")
                         .failure())
                 .isEqualTo("exit code 1: fan 2");
-        assertThat(run("kill $$").signalled()).isTrue();
+        assertThat(run("kill $$").failure()).isEqualTo("killed by signal 15");
     }
 
     @Test

@@ -51,6 +51,7 @@ public final class NodeHooks implements NodeHealthService, PrologStage.Node {
     @Override
     public void order(Optional<RepairOrder> repair) {
         order = repair;
+        repairs.ifPresent(known -> known.ordered(repair));
     }
 
     @Override
