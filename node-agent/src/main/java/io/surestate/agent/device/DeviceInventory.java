@@ -196,7 +196,7 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceRe
     private NodeSpec part(
             DeviceSource.Found finding, Map<Integer, Integer> numbers, Collection<Device> devices, boolean away) {
         NodeSpec found = finding.part();
-        boolean closed = !TrayFabric.of(finding.readings()).state().takesTasks();
+        boolean closed = !TrayFabric.of(found, finding.readings()).state().takesTasks();
         Map<List<Integer>, Link> links = new LinkedHashMap<>();
         for (Link link : found.getLinksList()) {
             Link known = link.toBuilder()

@@ -90,14 +90,16 @@ public final class DeviceWatch {
     }
 
     private void poll(DeviceSource source) {
-        DeviceSource.Finding finding = query(source);
+        DeviceSource.Finding answer = query(source);
+        List<Domain> domains = source.domains(known(source.name()).getDomainsList(), answer);
+        DeviceSource.Finding finding = answer instanceof DeviceSource.Found found ? found.inDomains(domains) : answer;
         Map<DeviceCondition, String> problems = check(source.name(), finding);
         synchronized (this) {
             if (polled.add(source.name())) {
                 problems.keySet().forEach(condition -> conditions.clear(condition.conditionName()));
             }
             problems.forEach((condition, reason) -> conditions.observed(condition.conditionName(), reason));
-            conditions.observed("discovery/" + source.name(), taken(source, finding));
+            conditions.observed("discovery/" + source.name(), taken(source.name(), finding, domains));
             DeviceWarnings.of(source.name(), inventory(source.name()).readings())
                     .forEach(conditions::observed);
             snapshot = compose();
@@ -188,12 +190,10 @@ public final class DeviceWatch {
     }
 
     /** Returns the problem; empty if none. */
-    private String taken(DeviceSource from, DeviceSource.Finding finding) {
-        String source = from.name();
+    private String taken(String source, DeviceSource.Finding finding, List<Domain> domains) {
         DeviceInventory before = inventory(source);
-        List<Domain> domains = from.domains(before.part().getDomainsList(), finding);
         if (finding instanceof DeviceSource.Found found) {
-            return taken(source, found.inDomains(domains));
+            return taken(source, found);
         }
         if (finding instanceof DeviceSource.Failed failed) {
             DeviceInventory after = before.withFaults(failed.faults());

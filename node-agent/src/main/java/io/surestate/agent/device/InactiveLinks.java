@@ -41,6 +41,12 @@ public final class InactiveLinks {
         if (gpu.getParentPlusOne() > 0 || !fabric.state().takesTasks()) {
             return reading;
         }
+        if (!switched && status.active() == 0 && isSuperchipWithPeers(gpu, node)) {
+            return reading.with(
+                    fabric.in(
+                            FabricState.FAILED,
+                            "has neither a fabric state nor an active NVLink; reset the GPU or reboot, and check the NVLink switches"));
+        }
         int expected = mostActive.merge(gpu.getHardwareId(), status.active(), Math::max);
         if (switched || gpu.getModel().contains("SXM")) {
             expected = Math.max(expected, mostAmongPeers(gpu, node, links));
@@ -49,6 +55,15 @@ public final class InactiveLinks {
             expected = Math.max(expected, status.active() + status.inactive());
         }
         return status.active() < expected ? lacking(reading, status.active(), expected) : reading;
+    }
+
+    /** Such GPUs are wired to switches or to each other, so this holds also on a first boot, when no domain is known. */
+    private static boolean isSuperchipWithPeers(Device gpu, NodeSpec node) {
+        return gpu.getModel().matches(".*\\bGB[23]00\\b.*")
+                && node.getDevicesList().stream()
+                                .filter(peer -> peer.getModel().equals(gpu.getModel()))
+                                .count()
+                        > 1;
     }
 
     private static int mostAmongPeers(Device gpu, NodeSpec node, Map<String, NvlinkStatus> links) {

@@ -62,7 +62,7 @@ public final class NvidiaReadiness implements Readiness {
     }
 
     private String fabric(DeviceSource.Found found) {
-        TrayFabric tray = TrayFabric.of(found.readings());
+        TrayFabric tray = TrayFabric.of(found.part(), found.readings());
         if (!tray.state().takesTasks()) {
             return tray.problem();
         }

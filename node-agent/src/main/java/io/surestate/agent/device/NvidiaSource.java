@@ -76,7 +76,7 @@ final class NvidiaSource implements DeviceSource {
     public List<Domain> domains(List<Domain> before, Finding finding) {
         TrayFabric tray =
                 TrayFabric.booting(before.isEmpty() ? "" : before.get(0).getName());
-        return (finding instanceof Found found ? tray.after(found.readings()) : tray).domains();
+        return (finding instanceof Found found ? tray.after(found.part(), found.readings()) : tray).domains();
     }
 
     private static Found named(Found found, Map<String, List<Instance>> instances) {

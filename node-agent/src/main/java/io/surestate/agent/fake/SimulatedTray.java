@@ -70,7 +70,7 @@ public final class SimulatedTray {
             conditions.put("discovery/simulated", "its file in the directory fabric, " + bad.getMessage());
         }
         List<DeviceReading> readings = readings();
-        fabric = fabric.after(readings);
+        fabric = fabric.after(healthy, readings);
         DeviceCondition closed =
                 fabric.state() == FabricState.BOOTING ? DeviceCondition.NVIDIA_DRIVER : DeviceCondition.NVLINK_FABRIC;
         conditions.put(closed.conditionName(), fabric.problem());

@@ -97,7 +97,8 @@ class RealNvidiaSmiTest {
         }
         assertThat(watch.snapshot().faults()).isEmpty();
         assertThat(Supernodes.nvlinkDomain(watch.snapshot().spec())).endsWith("0001.0");
-        return TrayFabric.of(((DeviceSource.Found) source.refresh()).readings());
+        DeviceSource.Found found = (DeviceSource.Found) source.refresh();
+        return TrayFabric.of(found.part(), found.readings());
     }
 
     @ParameterizedTest

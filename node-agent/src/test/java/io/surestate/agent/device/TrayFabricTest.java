@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows a tray through its states in the NVLink fabric, from the output of nvidia-smi to what the agent reports. */
 @Tag("slow")
@@ -26,6 +27,8 @@ class TrayFabricTest {
     private static final String HEALTHY = "<summary>Healthy</summary>";
     private static final String REGISTERING =
             "<fabric><state>In Progress</state><clusterUuid>N/A</clusterUuid></fabric>";
+    private static final String NOT_AVAILABLE =
+            "<fabric><state>N/A</state><status>N/A</status><cliqueId>N/A</cliqueId><clusterUuid>N/A</clusterUuid></fabric>";
     private static final String ZEROS =
             "<cliqueId>0</cliqueId><clusterUuid>00000000-0000-0000-0000-000000000000</clusterUuid>";
     private static final String HOPPER =
@@ -141,7 +144,7 @@ class TrayFabricTest {
     }
 
     @Test
-    void aTrayMovesWithTheLastOfItsGpusAndLeavesItsDomainWhenItRegistersAlone() {
+    void aTrayMovesWithTheLastOfItsGpus() {
         tray.poll(1);
         for (int gpu = 0; gpu < 4; gpu++) {
             assertThat(tray.domain()).isEqualTo(CLUSTER + ".7");
@@ -151,10 +154,56 @@ class TrayFabricTest {
         assertThat(tray.domain()).isEqualTo(CLUSTER + ".9");
         tray.settle();
         assertThat(tray.conditions()).isEmpty();
+    }
 
-        tray.set(HOPPER);
+    /** The links stay up, so that only the fabric's state tells. */
+    @ParameterizedTest
+    @CsvSource({"N/A, 4", "N/A, 1", "absent, 4", "alone, 4", "alone, 1"})
+    void aTrayThatReturnsWithoutItsDomainFailsInIt(String fabric, int gpus) {
         tray.poll(1);
+        Arrays.fill(
+                tray.xml,
+                0,
+                gpus,
+                Map.of("N/A", NOT_AVAILABLE, "absent", "", "alone", HOPPER).get(fabric));
+        for (int boot = 0; boot < 2; boot++) {
+            tray.restartAgent();
+            tray.poll(1);
+            assertThat(tray.conditions().get("nvlink-fabric")).startsWith("failed: GPU 0 is in no NVLink domain");
+            assertThat(tray.domain()).isEqualTo(CLUSTER + ".7");
+        }
+
+        enter(State.HEALTHY);
+        tray.settle();
+        assertThat(tray.conditions()).isEmpty();
+    }
+
+    @Test
+    void aTrayForgetsItsDomainWithTheFileOfItsGpus() throws IOException {
+        tray.poll(1);
+        tray.set(HOPPER);
+        Files.delete(root.resolve("devices/found-nvidia-smi"));
+        tray.restartAgent();
+        tray.poll(1);
+
         assertThat(tray.domain()).isEmpty();
+        assertThat(tray.conditions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NVIDIA GB200, 0, nvlink-fabric",
+        "NVIDIA GB200, 18, ''",
+        "NVIDIA H100 PCIe, 0, ''",
+        "NVIDIA GH200 480GB, 0, ''"
+    })
+    void aNewMachineWithoutAFabricFailsOnlyIfItsGpusAreAlwaysLinked(String model, int links, String condition) {
+        tray.model = model;
+        tray.set(NOT_AVAILABLE);
+        Arrays.fill(tray.active, links);
+        tray.poll(1);
+
+        assertThat(String.join(" ", tray.conditions().keySet())).isEqualTo(condition);
     }
 
     @Test
@@ -301,9 +350,11 @@ class TrayFabricTest {
                 .hasSize(2);
     }
 
-    @Test
-    void aGpuWithMigInstancesNeedsNoLinks() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aGpuWithMigInstancesNeedsNoLinks(boolean registered) {
         tray.poll(1);
+        tray.xml[1] = registered ? tray.xml[1] : NOT_AVAILABLE;
         tray.xml[1] += "<mig_devices><mig_device><gpu_instance_id>1</gpu_instance_id>"
                 + "<compute_instance_id>0</compute_instance_id></mig_device></mig_devices>";
         tray.active[1] = 0;
