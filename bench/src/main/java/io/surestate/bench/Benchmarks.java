@@ -2,6 +2,7 @@ package io.surestate.bench;
 
 import io.surestate.bench.commit.ColdStart;
 import io.surestate.bench.compare.Compare;
+import io.surestate.bench.data.DataSetCopy;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
 import io.surestate.bench.job.ReplayYear;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
             ColdStart.class,
             Compare.class,
             CrashRestartTime.class,
+            DataSetCopy.class,
             DataSetReplay.class,
             Faults.class,
             HistoryQueries.class,

@@ -209,7 +209,7 @@ final class AgentAssembly {
                                         new TaskArchive(settings),
                                         new OutputFiles(settings, identity.nodeName()),
                                         threads.commands())),
-                        node.devices()::snapshot,
+                        () -> node.devices().snapshot().with(storage.dataSetRoom()),
                         telemetry(usage),
                         agent.random(),
                         hooks.health(),

@@ -14,6 +14,7 @@ import io.surestate.agent.storage.DiskSizes;
 import io.surestate.agent.storage.LocalDisk;
 import io.surestate.agent.storage.ProjectQuotas;
 import io.surestate.agent.storage.StorageStage;
+import io.surestate.api.v1.DataSetRoom;
 import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class StorageAssembly {
     private static final String CONDITION = "storage";
     private static final Logger LOG = LoggerFactory.getLogger(StorageAssembly.class);
-    private static final Duration ROOM_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration ROOM_PATIENCE = Duration.ofSeconds(5);
 
     private final AgentContext agent;
     private final StorageConfig config;
@@ -62,7 +63,8 @@ final class StorageAssembly {
                         cacheBytes(),
                         launcher,
                         dataDir,
-                        ROOM_PATIENCE),
+                        ROOM_PATIENCE,
+                        this::requireCacheDisk),
                 agent.threads().commands());
         this.disks = openDisks();
         this.stage = Optional.of(new StorageStage(
@@ -159,16 +161,17 @@ final class StorageAssembly {
         return Stream.concat(disks.stream().map(LocalDisk::directory), namedCache.stream());
     }
 
+    private void requireCacheDisk() throws IOException {
+        if (cacheDisk.isEmpty()) {
+            throw new IOException("no disk for data sets: " + problems.get(0));
+        }
+        if (namedCache.isPresent()) {
+            namedCache.get().restore();
+        }
+    }
+
     List<TaskStage> stages(DriverSettings settings) {
-        DataSetStage.Views views = task -> {
-            if (cacheDisk.isEmpty()) {
-                throw new IOException("no disk for data sets: " + problems.get(0));
-            }
-            if (namedCache.isPresent()) {
-                namedCache.get().restore();
-            }
-            return TaskView.of(settings, task);
-        };
+        DataSetStage.Views views = task -> TaskView.of(settings, task);
         return Stream.concat(
                         Stream.of(new DataSetStage(cache, views, agent.threads().commands())), stage.stream())
                 .toList();
@@ -196,6 +199,10 @@ final class StorageAssembly {
 
     void evictDataSets() {
         cache.maintain();
+    }
+
+    DataSetRoom dataSetRoom() {
+        return cache.room();
     }
 
     List<String> dataSets() {

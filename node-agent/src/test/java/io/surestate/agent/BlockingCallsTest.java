@@ -68,7 +68,7 @@ class BlockingCallsTest {
                     methods("usage.UsageMeter", "measured|live"),
                     methods("progress.ProgressWatch", "follow"),
                     methods("device.DeviceWatch", "snapshot"),
-                    methods("StorageAssembly", "dataSets|usedBytes"),
+                    methods("StorageAssembly", "dataSets|dataSetRoom|usedBytes"),
                     methods("registry.ImagePulls", "report|resolutions"),
                     methods("telemetry.MachineTelemetry", "newest"),
                     methods("power.PowerEnforcer", "enforced"))

@@ -145,6 +145,7 @@ class LocalDisksTest {
         leader.want(reading("1", 2, "true"));
 
         program.awaitState("a-2", TaskState.TASK_STATE_FAILED);
+        assertThat(leader.report("a-2").getEndCode()).isEqualTo(EndCode.END_CODE_DATA_SET_REFUSED);
         awaitCondition("cache is no directory");
     }
 

@@ -26,7 +26,7 @@ public record PendingGang(
         AvoidedNodes avoided,
         int domainsMax) {
     public PendingGang {
-        variants = List.copyOf(variants);
+        variants = List.copyOf(avoided.files().room().narrow(variants));
         joined = List.copyOf(joined);
     }
 
@@ -118,8 +118,9 @@ public record PendingGang(
         return avoiding(avoided.withChannel(NamedChannelFilter.NONE));
     }
 
-    /** Returns the gang as it would be if every node reached its files. */
+    /** Returns the gang as it would be if every node reached its files, and had room for its data sets. */
     public PendingGang ignoringFileSystems() {
-        return avoiding(avoided.withFiles(FileSystemFilter.NONE));
+        return avoiding(avoided.withFiles(FileSystemFilter.NONE))
+                .withVariants(avoided.files().room().widen(variants));
     }
 }

@@ -211,6 +211,7 @@ final class JobView {
         return text
                 + times(ignored, status.getIgnoredFailures())
                 + times(", retried larger ", status.getSizingRetries())
+                + times(", found no room for its data ", status.getDataSetRefusals())
                 + times(", lost a node ", status.getNodeLosses())
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves())

@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +40,19 @@ public final class DiskCache {
     private static final int RESERVE_DIVISOR = 20;
     private static final long RESERVE_BYTES_MIN = 32L << 20;
     private static final long RESERVE_BYTES_MAX = 10L << 30;
-    private static final long RESERVE_INODES = 256;
+    private static final long RESERVE_INODES_MIN = 256;
+
+    /** A kubelet on the same disk evicts pods when a tenth of its bytes or a twentieth of its inodes are free. */
+    private static final int KUBELET_DIVISOR = 8;
+
     private static final String SIZE = "size";
+    private static final String FILES = "files";
     private static final String INCOMPLETE = ".new";
+
+    /** This file has the id of the boot that has written the entry, until all of that is on the disk. */
+    private static final String UNSYNCED = "unsynced";
+
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final Path directory;
     private final Policy policy;
@@ -57,6 +67,13 @@ public final class DiskCache {
      * @param permissions are those of the cache's directory, such as {@code rwx------}
      */
     public record Policy(String kind, String names, long bytesMax, int entriesMax, String permissions) {}
+
+    /** Describes an entry that is about to be written, or is being written. */
+    public record Coming(Space total, Space written) {
+        public Coming plus(Coming other) {
+            return new Coming(total.plus(other.total), written.plus(other.written));
+        }
+    }
 
     /** Fills the empty directory of an entry. */
     public interface Content {
@@ -84,14 +101,41 @@ public final class DiskCache {
         return directory;
     }
 
+    /** Returns the most that the cache could hold if nothing else were on its disk. */
+    public Space capacity() {
+        Path disk = Files.isDirectory(directory)
+                ? directory
+                : directory.resolve("..").normalize();
+        long bytes = disk.toFile().getTotalSpace();
+        long inodes = new InodeCheck(disk).total();
+        Space most = new Space(bytes, inodes).minus(reserve(bytes, inodes));
+        return new Space(Math.min(policy.bytesMax(), most.bytes()), inodes == 0 ? Long.MAX_VALUE : most.files());
+    }
+
+    /** Caches give way well before a task is stopped or a pod is evicted. */
+    private static Space reserve(long bytes, long inodes) {
+        return new Space(
+                Math.max(Math.max(reserveBytes(bytes), bytes / KUBELET_DIVISOR), DiskReserve.bytes(bytes) * 3 / 2),
+                Math.max(RESERVE_INODES_MIN, inodes / KUBELET_DIVISOR));
+    }
+
     /** Returns the directory of an entry if it is cached, which counts as a use. The entry must be needed already. */
     public synchronized Optional<Path> find(String name) {
         Path home = directory.resolve(name);
-        if (!Files.isDirectory(home)) {
+        if (!Files.isDirectory(home) || isTorn(home)) {
             return Optional.empty();
         }
         var _ = home.resolve(LAST_USE).toFile().setLastModified(System.currentTimeMillis());
         return Optional.of(home);
+    }
+
+    /** Returns whether a power cut may have left the entry with empty files. */
+    private static boolean isTorn(Path home) {
+        try {
+            return !Arrays.equals(Files.readAllBytes(home.resolve(UNSYNCED)), Files.readAllBytes(BOOT_ID));
+        } catch (IOException failed) {
+            return !(failed instanceof NoSuchFileException);
+        }
     }
 
     private void create() throws IOException {
@@ -99,17 +143,18 @@ public final class DiskCache {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(policy.permissions()));
     }
 
-    /** Adds an entry that is not cached. If that fails, nothing of it remains. */
+    /** Adds an entry that is not cached. If that fails, nothing of it remains. It outlasts a power cut only after {@link #sync}. */
     public Path add(String name, Content content) throws IOException {
         create();
         Path fresh = incomplete();
         Path home = directory.resolve(name);
         try {
-            content.writeTo(Files.createDirectory(fresh));
+            Files.write(Files.createDirectory(fresh).resolve(UNSYNCED), Files.readAllBytes(BOOT_ID));
+            DurableFiles.sync(fresh);
+            content.writeTo(fresh);
             Files.createFile(fresh.resolve(LAST_USE));
             var _ = size(fresh);
-            // After a power cut, a directory with the final name must not have empty files.
-            new Program("sync", DISK_BOUNDS).execute(List.of("--file-system", fresh.toString()));
+            var _ = discard(name, any -> !isTorn(home));
             synchronized (this) {
                 if (!Files.isDirectory(home)) {
                     Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
@@ -125,67 +170,76 @@ public final class DiskCache {
         return home;
     }
 
+    /** Writes the new entries through to the disk. */
+    public void sync() throws IOException {
+        List<Path> marks = entries(policy.names()).stream()
+                .filter(home -> Files.exists(home.resolve(UNSYNCED)) && !isTorn(home))
+                .map(home -> home.resolve(UNSYNCED))
+                .toList();
+        for (Path mark : marks) {
+            // The entry may be evicted and added again meanwhile, and then has another mark.
+            long written = mark.toFile().lastModified();
+            new Program("sync", DISK_BOUNDS).execute(List.of("--file-system", directory.toString()));
+            synchronized (this) {
+                if (mark.toFile().lastModified() == written) {
+                    Files.deleteIfExists(mark);
+                }
+            }
+        }
+    }
+
     /** Evicts entries until that many more bytes fit within the limit and on the disk, or none can be evicted. */
     public void evict(long neededBytes) throws IOException {
-        var _ = evict(sizes(), neededBytes, neededBytes);
+        var _ = evict(sizes(), Map.of("", new Coming(new Space(neededBytes, 0), Space.NONE)));
     }
 
-    /**
-     * Evicts entries so that the coming ones fit, and returns whether they do. It evicts nothing in vain.
-     *
-     * @param coming has the size of each entry that is being written, by its name
-     * @param unwrittenBytes is the part of those that is not on the disk yet
-     */
-    public boolean makeRoom(Map<String, Long> coming, long unwrittenBytes) throws IOException {
+    /** Returns whether these entries, given by their names, would fit once all that may be evicted is gone. */
+    public boolean hasRoom(Map<String, Coming> coming) throws IOException {
         create();
-        Map<String, Long> sizes = sizes();
-        long comingBytes = sum(coming, name -> !sizes.containsKey(name));
-        long unneededBytes = sum(sizes, isNeeded.negate());
-        return fits(sum(sizes, name -> true) - unneededBytes + comingBytes, unwrittenBytes - unneededBytes)
-                && evict(sizes, comingBytes, unwrittenBytes);
+        return fits(sizes(), coming, name -> !isNeeded.test(name) && !coming.containsKey(name));
     }
 
-    /** Evicts entries until the disk has inodes for so many files, and returns whether it has. */
-    public boolean makeInodes(long files) throws IOException {
-        Iterator<Path> homes = entries(policy.names()).iterator();
-        while (new InodeCheck(directory).free() < files + RESERVE_INODES) {
-            if (!homes.hasNext()) {
-                return false;
+    /** Evicts entries so that the coming ones fit, and returns whether they do. It evicts nothing unless they can. */
+    public boolean makeRoom(Map<String, Coming> coming) throws IOException {
+        return hasRoom(coming) && evict(sizes(), coming);
+    }
+
+    private boolean evict(Map<String, Space> sizes, Map<String, Coming> coming) throws IOException {
+        for (String name : List.copyOf(sizes.keySet())) {
+            if (sizes.size() <= policy.entriesMax() && fits(sizes, coming, any -> false)) {
+                return true;
             }
-            var _ = remove(String.valueOf(homes.next().getFileName()));
-        }
-        return true;
-    }
-
-    private boolean evict(Map<String, Long> sizes, long comingBytes, long unwrittenBytes) throws IOException {
-        long total = sum(sizes, name -> true) + comingBytes;
-        int count = sizes.size();
-        for (Map.Entry<String, Long> entry : sizes.entrySet()) {
-            if ((count > policy.entriesMax() || !fits(total, unwrittenBytes)) && remove(entry.getKey())) {
-                total -= entry.getValue();
-                count--;
+            if (!coming.containsKey(name) && remove(name)) {
+                sizes.remove(name);
             }
         }
-        return fits(total, unwrittenBytes);
+        return fits(sizes, coming, any -> false);
     }
 
-    private boolean fits(long totalBytes, long unwrittenBytes) {
+    private boolean fits(Map<String, Space> sizes, Map<String, Coming> coming, Predicate<String> isGone) {
+        Space kept = Space.NONE;
+        Space freed = Space.NONE;
+        for (Map.Entry<String, Space> entry : sizes.entrySet()) {
+            if (isGone.test(entry.getKey())) {
+                freed = freed.plus(entry.getValue());
+            } else {
+                kept = kept.plus(entry.getValue());
+            }
+        }
+        Coming all = coming.entrySet().stream()
+                .filter(entry -> !sizes.containsKey(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(new Coming(Space.NONE, Space.NONE), Coming::plus);
         File disk = directory.toFile();
-        // Caches give way well before a task is stopped.
-        long reserve = Math.max(reserveBytes(disk.getTotalSpace()), DiskReserve.bytes(disk.getTotalSpace()) * 3 / 2);
-        return totalBytes <= policy.bytesMax() && unwrittenBytes + reserve <= disk.getUsableSpace();
-    }
-
-    private static long sum(Map<String, Long> sizes, Predicate<String> counted) {
-        return sizes.entrySet().stream()
-                .filter(entry -> counted.test(entry.getKey()))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+        InodeCheck.Counts inodes = new InodeCheck(directory).counts();
+        Space needed = all.total().minus(all.written()).plus(reserve(disk.getTotalSpace(), inodes.total()));
+        return kept.plus(all.total()).bytes() <= policy.bytesMax()
+                && needed.minus(freed).isWithin(new Space(disk.getUsableSpace(), inodes.free()));
     }
 
     /** Returns the size of each entry by its name, the least recently used first. */
-    private Map<String, Long> sizes() throws IOException {
-        Map<String, Long> sizes = new LinkedHashMap<>();
+    private Map<String, Space> sizes() throws IOException {
+        Map<String, Space> sizes = new LinkedHashMap<>();
         for (Path home : entries(policy.names())) {
             sizes.put(String.valueOf(home.getFileName()), size(home));
         }
@@ -198,6 +252,9 @@ public final class DiskCache {
             if (!String.valueOf(left.getFileName()).startsWith(instance)) {
                 DurableFiles.removeTree(left);
             }
+        }
+        for (Path home : entries(policy.names())) {
+            var _ = discard(String.valueOf(home.getFileName()), any -> !isTorn(home));
         }
     }
 
@@ -220,13 +277,23 @@ public final class DiskCache {
         return true;
     }
 
-    /** Measures an entry once. It returns 0 for one that another thread has just evicted. */
-    private static long size(Path home) throws IOException {
-        Path noted = home.resolve(SIZE);
+    /** Records the size of an entry that is being added, which then need not be measured. */
+    public static void note(Path home, Space size) throws IOException {
+        Files.writeString(home.resolve(SIZE), Long.toString(size.bytes()));
+        Files.writeString(home.resolve(FILES), Long.toString(size.files()));
+    }
+
+    /** Measures an entry once. One that another thread has just evicted takes nothing. */
+    public static Space size(Path home) throws IOException {
+        return new Space(usage(home, SIZE, "-B1"), usage(home, FILES, "--inodes"));
+    }
+
+    private static long usage(Path home, String note, String unit) throws IOException {
+        Path noted = home.resolve(note);
         try {
-            String text = Files.exists(noted) ? Files.readString(noted, StandardCharsets.US_ASCII) : "";
+            String text = Files.exists(noted) ? Files.readString(noted, StandardCharsets.ISO_8859_1) : "";
             if (!text.matches("[0-9]{1,18}")) {
-                text = new Program("du", DISK_BOUNDS).run(List.of("-sxB1", "--", home.toString()))
+                text = new Program("du", DISK_BOUNDS).run(List.of("-sx", unit, "--", home.toString()))
                                 instanceof Program.Output usage
                         ? usage.text().split("\t", 2)[0]
                         : "";

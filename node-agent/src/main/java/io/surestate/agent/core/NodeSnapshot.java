@@ -1,6 +1,7 @@
 package io.surestate.agent.core;
 
 import io.surestate.api.Supernodes;
+import io.surestate.api.v1.DataSetRoom;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
@@ -44,6 +45,11 @@ public record NodeSnapshot(
             }
         }
         return new NodeSnapshot(changed.build(), all, conditions, withheld);
+    }
+
+    public NodeSnapshot with(DataSetRoom room) {
+        return new NodeSnapshot(
+                spec, faults, conditions.toBuilder().setDataSetRoom(room).build(), leftoverMemory);
     }
 
     /** A healthy node. */

@@ -1,41 +1,40 @@
 package io.surestate.agent.dataset;
 
-import io.surestate.manifest.Quantity;
+import io.surestate.agent.cache.DiskCache;
+import io.surestate.agent.cache.Space;
+import io.surestate.api.Words;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** One copy of a data set that is under way, and that several tasks may wait for. Thread-safe. */
 final class Copy {
+    final String name;
+    final CompletableFuture<Space> measured = new CompletableFuture<>();
     final CompletableFuture<Path> home = new CompletableFuture<>();
     final CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    final AtomicLong copiedBytes = new AtomicLong();
 
-    /** This is 0 until the source has been measured and the cache has room for it. */
-    volatile long reservedBytes;
+    /** This is nothing until the source has been measured and the cache has room for it. */
+    volatile Space reserved = Space.NONE;
 
+    volatile Space written = Space.NONE;
     volatile boolean lacksRoom;
 
-    long unwrittenBytes() {
-        return Math.max(0, reservedBytes - copiedBytes.get());
+    /** Takes the name of its entry in the cache. */
+    Copy(String name) {
+        this.name = name;
+    }
+
+    DiskCache.Coming coming() {
+        return new DiskCache.Coming(reserved, written);
     }
 
     /** Says what a task waits for. */
-    String describe(String name) {
+    String describe(String dataSet) {
         if (lacksRoom) {
-            return "room for data set " + name;
+            return "room for data set " + dataSet;
         }
-        long total = reservedBytes;
-        return "the copy of data set " + name
-                + (total == 0 ? "" : ", " + 100 * copiedBytes.get() / total + " % of " + about(total));
-    }
-
-    /** Rounds up to two or more digits of a binary unit. */
-    static String about(long bytes) {
-        long unit = 1;
-        while (bytes / unit >= 10 << 10) {
-            unit <<= 10;
-        }
-        return Quantity.formatBytes((bytes + unit - 1) / unit * unit);
+        long total = reserved.bytes();
+        return "the copy of data set " + dataSet
+                + (total == 0 ? "" : ", " + 100 * written.bytes() / total + " % of " + Words.bytes(total));
     }
 }

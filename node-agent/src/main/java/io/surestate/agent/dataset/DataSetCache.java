@@ -2,20 +2,25 @@ package io.surestate.agent.dataset;
 
 import io.surestate.agent.cache.DiskCache;
 import io.surestate.agent.cache.Pins;
+import io.surestate.agent.cache.Space;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.api.Names;
+import io.surestate.api.Words;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.task.DataSets;
 import io.surestate.api.v1.DataSet;
+import io.surestate.api.v1.DataSetRoom;
+import io.surestate.daemon.Program;
 import io.surestate.manifest.Quantity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -32,20 +37,32 @@ import org.slf4j.LoggerFactory;
 public final class DataSetCache {
     private static final Logger LOG = LoggerFactory.getLogger(DataSetCache.class);
     private static final String NAMES = "?".repeat(DataSets.ID_CHARS) + "-*";
-    private static final long ROOM_POLL_MILLIS = 1_000;
+    private static final long ROOM_POLL_MILLIS = 250;
+    private static final Program.Bounds FIND_BOUNDS = Program.Bounds.ofSystem(Duration.ofMinutes(10));
+
+    /** This stands for a data set that has not been measured. */
+    private static final Space LEAST = new Space(1, 1);
+
+    /** A source that proves larger than it was measured gets this part more, so that it need not ask for each file. */
+    private static final int GROWTH_DIVISOR = 32;
 
     private final DiskCache disk;
     private final Settings settings;
     private final Executor workers;
     private final Pins pins = new Pins();
+    private final Reservations reservations;
+    private final Space capacity;
+    private final KnownSizes sizes;
 
     /** Holds the copies that are under way and wanted, by name. */
     private final Map<String, Copy> copies = new ConcurrentHashMap<>();
 
-    /** Holds the name of each copy that has space reserved, which lasts until a cancelled one is deleted. Its monitor orders evictions. */
-    private final Map<Copy, String> reservations = new HashMap<>();
-
     private volatile List<String> stored = List.of();
+
+    /** Throws if the disk of the cache cannot be used now. It may block. */
+    public interface DiskCheck {
+        void require() throws IOException;
+    }
 
     /**
      * Configures the cache.
@@ -54,9 +71,10 @@ public final class DataSetCache {
      * @param dataDir is the agent's
      * @param patience is how long a copy waits for tasks that are about to give up other copies
      */
-    public record Settings(Path directory, long bytesMax, Path launcher, Path dataDir, Duration patience) {}
+    public record Settings(
+            Path directory, long bytesMax, Path launcher, Path dataDir, Duration patience, DiskCheck diskCheck) {}
 
-    /** Takes an executor that has a thread for each copy. */
+    /** Takes an executor that has a thread for each copy. It blocks. */
     public DataSetCache(Settings settings, Executor workers) {
         this.settings = settings;
         this.workers = workers;
@@ -64,9 +82,12 @@ public final class DataSetCache {
                 settings.directory(),
                 new DiskCache.Policy("Data set", NAMES, settings.bytesMax(), StagingLimits.COPIES_MAX, "rwx--x--x"),
                 name -> pins.contains(idOf(name)));
+        this.reservations = new Reservations(disk);
+        this.capacity = disk.capacity();
+        this.sizes = new KnownSizes(capacity);
     }
 
-    private static String idOf(String name) {
+    static String idOf(String name) {
         return name.substring(0, DataSets.ID_CHARS);
     }
 
@@ -104,117 +125,206 @@ public final class DataSetCache {
         }
     }
 
-    /** Joins or begins the copy of a data set that is pinned. If the node has that copy, it is complete soon. */
-    synchronized Copy obtain(String id, TaskView view, DataSet source) throws IOException {
-        if (!pins.contains(id)) {
+    /** Joins or begins the copies of a task's data sets, which are pinned. Those that the node has are complete soon. */
+    synchronized List<Copy> obtain(List<String> ids, TaskView view, List<DataSet> sources) throws IOException {
+        if (!ids.stream().allMatch(pins::contains)) {
             throw new IOException("the task was stopped");
         }
-        String name =
-                id + "-" + view.account().map(own -> Long.toString(own.uid())).orElse("agent");
-        Copy joined = copies.get(name);
-        if (joined != null) {
-            return joined;
+        String reader = view.account().map(own -> Long.toString(own.uid())).orElse("agent");
+        List<Copy> together = new ArrayList<>();
+        List<Runnable> work = new ArrayList<>();
+        for (DataSet source : sources) {
+            together.add(copies.computeIfAbsent(ids.get(together.size()) + "-" + reader, name -> {
+                Copy copy = new Copy(name);
+                work.add(() -> provide(copy, together, view, source));
+                return copy;
+            }));
         }
-        Copy copy = new Copy();
-        copies.put(name, copy);
-        workers.execute(() -> {
-            try {
-                Optional<Path> cached = complete(name);
-                Path home = cached.isPresent() ? cached.get() : make(name, copy, view, source);
-                list();
-                copies.remove(name, copy);
-                copy.home.complete(home);
-            } catch (IOException | RuntimeException failed) {
-                copies.remove(name, copy);
-                copy.home.completeExceptionally(failed);
-            }
-        });
-        return copy;
+        work.forEach(workers::execute);
+        return together;
     }
 
-    /** An earlier release took a missing mount for a data set without files. */
+    private void provide(Copy copy, List<Copy> together, TaskView view, DataSet source) {
+        try {
+            requireDisk(copy);
+            Optional<Path> cached = complete(copy.name);
+            Path home = cached.isPresent() ? cached.get() : make(copy, together, view, source);
+            copy.measured.complete(DiskCache.size(home));
+            list();
+            copies.remove(copy.name, copy);
+            copy.home.complete(home);
+        } catch (IOException | RuntimeException failed) {
+            copies.remove(copy.name, copy);
+            copy.measured.completeExceptionally(failed);
+            copy.home.completeExceptionally(failed);
+        }
+    }
+
+    private void requireDisk(Copy copy) throws NoRoomException {
+        try {
+            settings.diskCheck().require();
+        } catch (IOException unusable) {
+            throw refuse(Map.of(copy.name, LEAST), String.valueOf(unusable.getMessage()));
+        }
+        if (settings.bytesMax() == 0) {
+            throw refuse(
+                    Map.of(copy.name, LEAST),
+                    "refused by this node (expected: an agent whose storage.dataSetCacheSize is not 0)");
+        }
+    }
+
+    /** Release 0.8.0 took a missing mount for a data set without files. */
     private Optional<Path> complete(String name) throws IOException {
         Optional<Path> home = disk.find(name);
-        if (home.isPresent()) {
-            try (Stream<Path> entries = Files.walk(home.get().resolve("data"))) {
-                if (entries.noneMatch(Files::isRegularFile)) {
-                    disk.discard(name, any -> false);
-                    return Optional.empty();
-                }
-            }
+        if (home.isPresent()
+                && !(new Program("find", FIND_BOUNDS)
+                                        .run(List.of(home.get() + "/data", "-type", "f", "-printf", "file", "-quit"))
+                                instanceof Program.Output found
+                        && !found.text().isEmpty())) {
+            disk.discard(name, any -> false);
+            return Optional.empty();
         }
         return home;
     }
 
-    private Path make(String name, Copy copy, TaskView view, DataSet source) throws IOException {
+    private Path make(Copy copy, List<Copy> together, TaskView view, DataSet source) throws IOException {
         try (Source reader = new Source(settings, view, source.getPath())) {
             var _ = copy.cancelled.thenRun(reader::kill);
-            TreeWalk.Summary measured = reader.measure(settings.bytesMax());
-            awaitRoom(name, copy, measured);
-            Path home = disk.add(name, fresh -> {
-                reader.copyTo(fresh, measured, copy.copiedBytes::addAndGet);
+            copy.measured.complete(reader.measure());
+            Map<String, Space> wanted = awaitRoom(copy, together);
+            Path home = disk.add(copy.name, fresh -> {
+                DiskCache.note(
+                        fresh,
+                        reader.copyTo(fresh, needed -> grow(copy, wanted, needed), written -> copy.written = written));
                 // This tells the operator what a directory holds.
                 Files.writeString(
                         fresh.resolve("source"), Names.printable(source.getPath() + "@" + source.getVersion()) + "\n");
             });
-            LOG.info("Data set copied: {} source={} bytes={}", name, Names.shown(source.getPath()), measured.bytes());
+            Space size = DiskCache.size(home);
+            synchronized (disk) {
+                sizes.copied(copy.name, size);
+            }
+            LOG.info("Data set copied: {} source={} bytes={}", copy.name, Names.shown(source.getPath()), size.bytes());
             return home;
         } catch (IOException failed) {
             throw String.valueOf(failed.getMessage()).endsWith("No space left on device")
-                    ? new IOException(
+                    ? refuse(
+                            Map.of(copy.name, copy.measured.getNow(LEAST)),
                             "the disk of " + settings.directory()
-                                    + " has filled up during the copy (expected: free space and inodes)",
-                            failed)
+                                    + " has filled up during the copy (expected: free space and inodes)")
                     : failed;
         } finally {
-            synchronized (reservations) {
-                reservations.remove(copy);
-            }
+            reservations.release(copy);
         }
     }
 
-    private void awaitRoom(String name, Copy copy, TreeWalk.Summary size) throws IOException {
-        for (long waited = 0; !reserve(name, copy, size.bytes(), size.entries()); waited += ROOM_POLL_MILLIS) {
-            copy.lacksRoom = true;
-            if (waited >= settings.patience().toMillis() || copy.cancelled.isDone()) {
-                throw new IOException("no room for its " + Copy.about(size.bytes()) + " and " + size.entries()
-                        + " files beside the data sets in use (expected: free space and inodes in "
-                        + settings.directory() + ", within the storage.dataSetCacheSize of "
-                        + Quantity.formatBytes(settings.bytesMax()) + ")");
+    /**
+     * Reserves the space of a copy once all data sets of its task fit, and returns their sizes. If one of them cannot be read, the
+     * task is about to fail and to cancel this copy, unless another task has joined it.
+     */
+    private Map<String, Space> awaitRoom(Copy copy, List<Copy> together) throws IOException {
+        Map<String, Space> wanted = new TreeMap<>();
+        for (Copy other : together) {
+            other.measured
+                    .handle((size, _) -> Optional.ofNullable(size))
+                    .applyToEither(copy.cancelled.thenApply(_ -> Optional.empty()), size -> size)
+                    .join()
+                    .ifPresent(size -> wanted.put(other.name, size));
+        }
+        boolean allMeasured = together.stream().allMatch(other -> wanted.containsKey(other.name));
+        boolean canFit = Space.sum(wanted.values().stream()).isWithin(capacity);
+        for (long waited = 0; !copy.cancelled.isDone(); waited += ROOM_POLL_MILLIS) {
+            boolean isLast = !canFit || waited >= settings.patience().toMillis();
+            if ((allMeasured || isLast) && reservations.reserve(copy, wanted)) {
+                copy.lacksRoom = false;
+                sizes.accepted(wanted);
+                return wanted;
             }
+            if (isLast) {
+                throw noRoom(wanted);
+            }
+            copy.lacksRoom = true;
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ROOM_POLL_MILLIS));
         }
-        copy.lacksRoom = false;
+        throw new IOException("the task was stopped");
     }
 
-    private boolean reserve(String name, Copy copy, long bytes, long files) throws IOException {
-        synchronized (reservations) {
-            Map<String, Long> coming = new HashMap<>(Map.of(name, bytes));
-            reservations.forEach((other, its) -> coming.merge(its, other.reservedBytes, Long::sum));
-            long unwritten = reservations.keySet().stream()
-                    .mapToLong(Copy::unwrittenBytes)
-                    .sum();
-            if (!disk.makeRoom(coming, unwritten + bytes) || !disk.makeInodes(files)) {
-                return false;
+    private Space grow(Copy copy, Map<String, Space> wanted, Space needed) throws IOException {
+        Space ample = needed.plus(new Space(needed.bytes() / GROWTH_DIVISOR, needed.files() / GROWTH_DIVISOR));
+        for (Space size : List.of(ample, needed)) {
+            wanted.put(copy.name, size);
+            if (reservations.reserve(copy, wanted)) {
+                return size;
             }
-            copy.reservedBytes = bytes;
-            reservations.put(copy, name);
-            return true;
         }
+        throw noRoom(wanted);
     }
 
-    /** Removes what an earlier agent left incomplete, and evicts copies if others have filled the disk. It blocks. */
+    private NoRoomException noRoom(Map<String, Space> wanted) {
+        Space sum = Space.sum(wanted.values().stream());
+        String size = Words.bytes(sum.bytes()) + " in " + sum.files() + " files"
+                + (wanted.size() > 1 ? " with the task's other data sets" : "");
+        if (sum.isWithin(capacity)) {
+            return refuse(
+                    wanted,
+                    "no room for " + size + " beside what is in use (expected: free space and inodes in "
+                            + settings.directory() + ", within the storage.dataSetCacheSize of "
+                            + Quantity.formatBytes(settings.bytesMax()) + ")");
+        }
+        return refuse(
+                wanted,
+                "too large: " + size + " (expected: at most "
+                        + (sum.bytes() > capacity.bytes() ? Words.bytes(capacity.bytes()) : capacity.files() + " files")
+                        + ", which this node's disk and storage.dataSetCacheSize allow)");
+    }
+
+    private NoRoomException refuse(Map<String, Space> wanted, String reason) {
+        sizes.refused(Map.copyOf(wanted));
+        return new NoRoomException(reason);
+    }
+
+    /** Cleans the cache, and withdraws the refusals of data sets for which it has room now. It blocks. */
     public void maintain() {
         try {
             list();
-            synchronized (reservations) {
-                disk.sweep();
-                disk.evict(0);
-            }
+            reservations.clean();
             list();
+            for (Map<String, Space> wanted : sizes.waiting()) {
+                if (hasDisk() && (stored.containsAll(wanted.keySet()) || reservations.hasRoom(wanted))) {
+                    sizes.accepted(wanted);
+                }
+            }
         } catch (IOException failed) {
             LOG.warn("Cache of data sets not cleaned: {}", failed.toString());
         }
+    }
+
+    private boolean hasDisk() {
+        try {
+            settings.diskCheck().require();
+            return true;
+        } catch (IOException unusable) {
+            return false;
+        }
+    }
+
+    /** Writes new copies through to the disk, for which their tasks need not wait. It blocks. */
+    void sync() {
+        try {
+            disk.sync();
+        } catch (IOException failed) {
+            LOG.warn("Copies of data sets not written through: {}", failed.toString());
+        }
+    }
+
+    /** Returns whether {@link #maintain} has nothing to look after. */
+    boolean isIdle() {
+        return ids().isEmpty() && sizes.waiting().isEmpty();
+    }
+
+    /** Returns what placement must know of the cache. */
+    public DataSetRoom room() {
+        return sizes.report();
     }
 
     private void list() throws IOException {
@@ -222,6 +332,7 @@ public final class DataSetCache {
             stored = disk.entries(NAMES).stream()
                     .map(home -> String.valueOf(home.getFileName()))
                     .toList();
+            sizes.stored(stored);
         }
     }
 

@@ -16,7 +16,6 @@ import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +36,7 @@ public final class DataSetStage implements TaskStage {
     private final Executor workers;
     private final Map<String, Need> needs = new ConcurrentHashMap<>();
     private CompletableFuture<Void> maintenance = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
     private long maintenanceMillis;
 
     /** Finds what a task may read, and may block. */
@@ -90,8 +90,9 @@ public final class DataSetStage implements TaskStage {
     public void poll(long nowMillis) {
         if (nowMillis >= maintenanceMillis && maintenance.isDone()) {
             maintenanceMillis = nowMillis + MAINTENANCE_MILLIS;
-            if (!cache.ids().isEmpty()) {
+            if (!cache.isIdle()) {
                 maintenance = CompletableFuture.runAsync(cache::maintain, workers);
+                syncing = syncing.isDone() ? CompletableFuture.runAsync(cache::sync, workers) : syncing;
             }
         }
     }
@@ -127,9 +128,12 @@ public final class DataSetStage implements TaskStage {
     }
 
     private static Preparation failed(DesiredTask task, String prefix, CompletableFuture<?> work) {
-        String reason = prefix + Futures.resultNow(work.handle((none, failure) -> ExplainedException.explain(failure)));
+        Throwable failure = work.exceptionNow();
+        String reason = prefix + ExplainedException.explain(failure);
         LOG.warn("Data set failed: allocation={} {}", task.getAllocation().getId(), reason);
-        return new Preparation.Failed(TaskStates.cut(reason));
+        return new Preparation.Failed(
+                TaskStates.cut(reason),
+                Optional.of(EndCode.END_CODE_DATA_SET_REFUSED).filter(any -> failure instanceof NoRoomException));
     }
 
     private Need begin(DesiredTask task) {
@@ -147,16 +151,14 @@ public final class DataSetStage implements TaskStage {
     /** The sources are checked also if the node has their copies, since the account may have lost its access. */
     private List<Copy> obtain(DesiredTask task, Need need) throws IOException {
         TaskView view = views.of(task);
-        List<Copy> copies = new ArrayList<>();
         for (DataSet dataSet : task.getGroup().getDataSetsList()) {
             try {
                 cache.check(view, dataSet.getPath(), need.ended());
             } catch (IOException denied) {
                 throw new IOException(prefix(dataSet) + denied.getMessage(), denied);
             }
-            copies.add(cache.obtain(need.ids().get(copies.size()), view, dataSet));
         }
-        return copies;
+        return cache.obtain(need.ids(), view, task.getGroup().getDataSetsList());
     }
 
     @Override

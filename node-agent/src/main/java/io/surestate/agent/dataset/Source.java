@@ -1,170 +1,122 @@
 package io.surestate.agent.dataset;
 
-import io.surestate.agent.files.FileAccess;
-import io.surestate.agent.files.HeldFiles;
+import io.surestate.agent.cache.Space;
 import io.surestate.agent.files.MountTable;
 import io.surestate.agent.host.Account;
+import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.TaskView;
-import io.surestate.manifest.Quantity;
+import io.surestate.api.limits.StagingLimits;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Reads one data set with the rights of a task's account, and writes a copy that belongs to the agent, so that the task cannot change it.
- * Only {@link #kill} is thread-safe, and any other call may never return.
+ * One process of {@code Launcher/DataSet.pm}, which reads a data set with the rights of a task's account. It serves either {@link #check},
+ * or {@link #measure} and then {@link #copyTo}. Only {@link #kill} is thread-safe, and any other call may never return.
  */
 final class Source implements AutoCloseable {
-    private static final int READ_BYTES = 4 << 20;
+    private static final String HIDDEN =
+            "hidden from tasks (expected: outside temporary directories and those of the kernel and the agent)";
 
-    private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("r--r--r--");
-    private static final Set<PosixFilePermission> RUNNABLE = PosixFilePermissions.fromString("r-xr-xr-x");
+    private final Process process;
+    private final BufferedReader lines;
+    private final List<String> request = new ArrayList<>();
 
-    /** The clock of a file server may be behind by so much. */
-    private static final long SKEW_SECONDS_MAX = 600;
+    /** Makes room for a source that proves larger than it was measured. */
+    interface Growth {
+        /** Returns the space that the copy may take now, which is at least what it needs. */
+        Space grant(Space needed) throws IOException;
+    }
 
-    private static final long TICK_MILLIS = 1_100;
-
-    private final HeldFiles files;
-    private final TaskView view;
-    private final String path;
-    private final Path dataDir;
+    private record Line(String word, Space space) {}
 
     Source(DataSetCache.Settings settings, TaskView view, String path) throws IOException {
-        this.files = new HeldFiles(settings.launcher(), view.account());
-        this.dataDir = settings.dataDir();
-        this.view = view;
-        this.path = path;
+        request.addAll(List.of(
+                view.account().map(Account::ids).orElse(""),
+                path,
+                Integer.toString(StagingLimits.DATA_SET_ENTRIES_MAX),
+                Integer.toString(StagingLimits.DATA_SET_DEPTH_MAX)));
+        // Of two entries for a path, the later counts.
+        view.allHidden().forEach(hidden -> request.addAll(List.of(hidden.toString(), HIDDEN)));
+        view.shown().forEach(shown -> request.addAll(List.of(shown.toString(), "")));
+        MountTable.read()
+                .missing(settings.dataDir())
+                .all()
+                .forEach(mount -> request.addAll(List.of(mount.point().toString(), mount.reason())));
+        request.add("");
+        ProcessBuilder builder = new ProcessBuilder(
+                        Tools.path("perl").map(Path::toString).orElse("perl"),
+                        settings.launcher().toAbsolutePath().toString(),
+                        "data-set")
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().clear();
+        process = builder.start();
+        lines = process.inputReader(StandardCharsets.UTF_8);
     }
 
     /** Throws unless the task could open the top of the data set. */
     void check() throws IOException {
-        HeldFiles.Held top = files.open(path);
-        TreeWalk.requireOrdinary(top, view);
-        if (top.attributes().isDirectory()) {
-            var _ = files.nextNames(top);
-        } else {
-            files.read(top, 0, 0, OutputStream.nullOutputStream());
-        }
+        var _ = begin("check");
     }
 
-    /** Reads the names and sizes of all files, and stops as soon as they are too large. */
-    TreeWalk.Summary measure(long bytesMax) throws IOException {
-        if (bytesMax == 0) {
-            throw new IOException("refused by this node (expected: an agent whose storage.dataSetCacheSize is not 0)");
-        }
-        return walk((entry, relative, bytes) -> {
-            if (bytes > bytesMax) {
-                throw new IOException("too large (expected: at most " + Quantity.formatBytes(bytesMax)
-                        + ", the storage.dataSetCacheSize of this node's agent)");
-            }
-        });
+    /** Returns the space that a copy takes, as far as the attributes of the files tell. */
+    Space measure() throws IOException {
+        return begin("copy");
+    }
+
+    private Space begin(String use) throws IOException {
+        send(use, String.join("\0", request));
+        return next(any -> {}).space();
     }
 
     /**
-     * Writes the copy to {@code data} in an empty directory, which only the account can then pass.
+     * Writes the copy to {@code data} in an empty directory, which only the account can then pass. Returns the space that it takes.
      *
-     * @param copied receives the size of each part that has been written
+     * @param progress is told from time to time how much has been written
      */
-    void copyTo(Path home, TreeWalk.Summary measured, LongConsumer copied) throws IOException {
-        awaitNextSecond(measured);
-        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx------"));
-        Path data = Files.createDirectory(home.resolve("data"));
-        TreeWalk.Summary written = walk(new TreeWalk.Visitor() {
-            @Override
-            public void visit(HeldFiles.Held entry, String relative, long bytes) throws IOException {
-                requireUnchanged(bytes <= measured.bytes());
-                if (entry.attributes().isDirectory()) {
-                    Files.createDirectories(data.resolve(relative));
-                } else {
-                    copyFile(entry, data.resolve(relative), copied);
-                }
-            }
-
-            @Override
-            public void leave(String relative) throws IOException {
-                Files.setPosixFilePermissions(data.resolve(relative), RUNNABLE);
-            }
-        });
-        Files.setPosixFilePermissions(data, RUNNABLE);
-        requireUnchanged(
-                written.equals(measured) && walk((entry, relative, bytes) -> {}).equals(measured));
-        admit(home);
-    }
-
-    private TreeWalk.Summary walk(TreeWalk.Visitor visitor) throws IOException {
-        return TreeWalk.of(files, view, MountTable.read().missing(dataDir).all(), path, visitor);
-    }
-
-    /** Times of change have whole seconds, so a write shows only if it comes in a later second than the one before the measurement. */
-    private static void awaitNextSecond(TreeWalk.Summary measured) throws IOException {
-        try {
-            if (measured.newestSeconds() > Instant.now().getEpochSecond() - SKEW_SECONDS_MAX) {
-                TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the agent is stopping");
+    Space copyTo(Path home, Growth growth, Consumer<Space> progress) throws IOException {
+        send(home.toAbsolutePath().toString());
+        Line line = next(progress);
+        for (; line.word().equals("need"); line = next(progress)) {
+            Space granted = growth.grant(line.space());
+            send(Long.toString(granted.bytes()), Long.toString(granted.files()));
         }
+        return line.space();
     }
 
-    private void copyFile(HeldFiles.Held file, Path target, LongConsumer copied) throws IOException {
-        FileAccess.Attributes attributes = file.attributes();
-        try (SeekableByteChannel out =
-                Files.newByteChannel(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            // Even an empty file is opened, since the account might be denied it.
-            do {
-                long offset = out.position();
-                int length = (int) Math.min(READ_BYTES, attributes.size() - offset);
-                files.read(file, offset, length, Channels.newOutputStream(out));
-                requireUnchanged(out.position() > offset || length == 0);
-                copied.accept(out.position() - offset);
-            } while (out.position() < attributes.size());
-        }
-        Files.setLastModifiedTime(target, FileTime.from(attributes.modifiedSeconds(), TimeUnit.SECONDS));
-        Files.setPosixFilePermissions(target, attributes.isExecutable() ? RUNNABLE : READABLE);
+    private void send(String... fields) throws IOException {
+        process.getOutputStream().write((String.join("\0", fields) + "\0").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
-    private static void requireUnchanged(boolean unchanged) throws IOException {
-        if (!unchanged) {
-            throw new IOException("changed during the copy (expected: files that nobody writes any more)");
-        }
-    }
-
-    /** The directory stays the agent's. Its owner could otherwise put a link in place of the copy, which root then mounts. */
-    private void admit(Path home) throws IOException {
-        long uid = view.account().map(Account::uid).orElse(0L);
-        try {
-            if (uid != 0) {
-                files.admitOnly(home, uid);
+    private Line next(Consumer<Space> progress) throws IOException {
+        for (String text = lines.readLine(); text != null; text = lines.readLine()) {
+            if (text.equals("error")) {
+                throw new IOException(
+                        lines.lines().collect(Collectors.joining("\n")).strip());
             }
-        } catch (IOException failed) {
-            throw new IOException(
-                    "cannot be opened to its account: " + failed.getMessage()
-                            + " (expected: storage.dataSetDir on a file system with POSIX access control lists)",
-                    failed);
+            String[] words = text.split(" ", -1);
+            Space space = new Space(Long.parseLong(words[1]), Long.parseLong(words[2]));
+            if (!words[0].equals("copied")) {
+                return new Line(words[0], space);
+            }
+            progress.accept(space);
         }
+        throw new IOException("the agent's helper for data sets was killed");
     }
 
-    /** Ends the call that is under way. */
+    /** Ends the call that is under way. It leaves the streams to the thread that uses them. */
     void kill() {
-        files.kill();
+        process.toHandle().destroyForcibly();
     }
 
     @Override
     public void close() {
-        files.close();
+        process.destroyForcibly();
     }
 }

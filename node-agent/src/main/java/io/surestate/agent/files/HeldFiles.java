@@ -28,10 +28,8 @@ public final class HeldFiles implements AutoCloseable {
      * @param path is the one by which the caller has come to it
      * @param handle is its path for the helper
      * @param real is its path without links
-     * @param identity is equal for the same file
      */
-    public record Held(
-            String path, int depth, String handle, String real, FileAccess.Attributes attributes, String identity) {}
+    public record Held(String path, int depth, String handle, String real, FileAccess.Attributes attributes) {}
 
     /** Takes the path of {@code launcher.pl}, and no account for the agent's own rights. */
     public HeldFiles(Path launcher, Optional<Account> account) throws IOException {
@@ -68,7 +66,7 @@ public final class HeldFiles implements AutoCloseable {
             throw new IOException(
                     path + ": replaced, or among the mounts of another process (expected: a file of the node)");
         }
-        return new Held(path, depth, handle, real, UserFiles.attributesOf(stat), identity);
+        return new Held(path, depth, handle, real, UserFiles.attributesOf(stat));
     }
 
     /** Returns further names of a directory, and none after the last. The dot needs the right to enter it. */
@@ -81,17 +79,6 @@ public final class HeldFiles implements AutoCloseable {
     /** Passes on at most so many bytes of a file, without holding them in the agent's small heap. */
     public void read(Held file, long offset, int length, OutputStream target) throws IOException {
         call(file.path(), target, "read", file.handle(), offset, length);
-    }
-
-    /**
-     * Lets only the owner and one further account through a directory, by an access control list. It uses the agent's rights. Source:
-     * linux/posix_acl_xattr.h.
-     */
-    public void admitOnly(Path directory, long uid) throws IOException {
-        // Each entry has a tag, permissions and an id. The tags are the owner, a user, the group, the mask and others.
-        String list = "02000000" + "0100070000000000" + "02000100%08x".formatted(Integer.reverseBytes((int) uid))
-                + "0400000000000000" + "1000010000000000" + "2000000000000000";
-        var _ = helper.call(List.of("", "set-acl", directory.toString(), list)).result();
     }
 
     private String text(String path, String operation, String place, long... arguments) throws IOException {

@@ -23,7 +23,12 @@ public record TaskView(Optional<Account> account, List<Path> hidden, List<Path> 
 
     /** Takes a path without links. */
     public boolean hides(String real) {
-        return Math.max(longestAbove(real, KERNEL), longestAbove(real, hidden)) > longestAbove(real, shown);
+        return longestAbove(real, allHidden()) > longestAbove(real, shown);
+    }
+
+    /** Returns the hidden paths together with those of the kernel. */
+    public List<Path> allHidden() {
+        return Stream.concat(KERNEL.stream(), hidden.stream()).toList();
     }
 
     private static int longestAbove(String path, List<Path> directories) {

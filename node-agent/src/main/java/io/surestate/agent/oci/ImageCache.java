@@ -63,6 +63,7 @@ public final class ImageCache {
     /** Adds an image that is not cached. If that fails, nothing of it remains. */
     public Path add(Origin origin, String digest, DiskCache.Content content) throws IOException {
         Path home = disk.add(name(origin, digest), content);
+        disk.sync();
         evict(0);
         return home;
     }

@@ -66,7 +66,7 @@ final class StagedTask {
             } else if (preparation instanceof Preparation.Failed failed) {
                 return Optional.of(task.toBuilder()
                         .setStartError(failed.reason())
-                        .setStartErrorCode(stage.failureCode())
+                        .setStartErrorCode(failed.code().orElseGet(stage::failureCode))
                         .build());
             }
         }

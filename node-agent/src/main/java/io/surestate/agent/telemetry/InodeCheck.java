@@ -4,7 +4,6 @@ import io.surestate.daemon.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,21 +26,24 @@ public record InodeCheck(Path directory, Program stat) {
                 : "";
     }
 
-    /** Returns the largest number if it is unknown. A file system without a fixed number, such as Btrfs, reports a total of 0. */
+    /** If the number is unknown, or not fixed as on Btrfs, the total is 0 and the largest number is free. */
+    public record Counts(long total, long free) {}
+
     public long free() {
-        return counts().map(counts -> Long.parseLong(counts.group(2))).orElse(Long.MAX_VALUE);
+        return counts().free();
     }
 
-    /** Returns 0 if the number is unknown or not fixed. */
     public long total() {
-        return counts().map(counts -> Long.parseLong(counts.group(1))).orElse(0L);
+        return counts().total();
     }
 
-    private Optional<Matcher> counts() {
+    public Counts counts() {
         Matcher counts = COUNTS.matcher(
                 stat.run(List.of("-f", "-c", "%c %d", "--", directory.toString())) instanceof Program.Output printed
                         ? printed.text()
                         : "");
-        return Optional.of(counts).filter(found -> found.matches() && Long.parseLong(found.group(1)) > 0);
+        return counts.matches() && Long.parseLong(counts.group(1)) > 0
+                ? new Counts(Long.parseLong(counts.group(1)), Long.parseLong(counts.group(2)))
+                : new Counts(0, Long.MAX_VALUE);
     }
 }

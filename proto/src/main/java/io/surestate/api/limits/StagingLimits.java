@@ -43,4 +43,7 @@ public interface StagingLimits {
 
     /** Copies of data sets that one node keeps and reports. */
     int COPIES_MAX = 256;
+
+    /** Sizes of data sets that one node reports. */
+    int DATA_SET_SIZES_MAX = 64;
 }

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** Names the data sets of tasks, in the same way on servers and nodes. Pure. */
+/** Names the data sets of tasks, in the same way on servers and nodes. The state machine uses the ids, so a change needs a feature level. Pure. */
 public final class DataSets {
     /** An id has this many hex digits. */
     public static final int ID_CHARS = 32;
@@ -33,12 +33,18 @@ public final class DataSets {
 
     /** Returns the ids of the data sets of all groups of a job. */
     public static List<String> idsOf(Job job) {
+        return job.getSpec().getGroupsList().stream()
+                .flatMap(group -> idsOf(job, group).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the ids of the data sets of one group of a job. */
+    public static List<String> idsOf(Job job, TaskGroup group) {
         // The desired state of an anonymous job has an empty principal.
         String principal = job.getPrincipal().equals(Roles.ANONYMOUS) ? "" : job.getPrincipal();
-        return job.getSpec().getGroupsList().stream()
-                .flatMap(group ->
-                        group.getDataSetsList().stream().map(dataSet -> id(job.getTenant(), principal, group, dataSet)))
-                .distinct()
+        return group.getDataSetsList().stream()
+                .map(dataSet -> id(job.getTenant(), principal, group, dataSet))
                 .toList();
     }
 

@@ -11,29 +11,34 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A job stays off the nodes on which a path hangs that it needs, and off those that do not see its checkpoints.
+ * A job stays off the nodes on which a path hangs that it needs, off those that do not see its checkpoints, and off those without room
+ * for its data sets.
  *
  * @param hung has the nodes on which one of the paths hangs
  */
-public record FileSystemFilter(Needs needs, Set<String> hung) implements NodeFilter {
-    public static final FileSystemFilter NONE = new FileSystemFilter(Needs.NONE, Set.of());
+public record FileSystemFilter(Needs needs, Set<String> hung, DataSetFilter room) implements NodeFilter {
+    public static final FileSystemFilter NONE = new FileSystemFilter(Needs.NONE, Set.of(), DataSetFilter.NONE);
 
     /**
      * Holds what a job needs of file systems that not every node has.
      *
      * @param hungPaths are those of its paths that hang on some node
+     * @param dataSets has each of its groups if some node has no room for one, and else none
      */
-    public record Needs(List<String> hungPaths, Optional<CheckpointLocation> checkpoints) {
-        public static final Needs NONE = new Needs(List.of(), Optional.empty());
+    public record Needs(
+            List<String> hungPaths, Optional<CheckpointLocation> checkpoints, List<DataSetFilter.Need> dataSets) {
+        public static final Needs NONE = new Needs(List.of(), Optional.empty(), List.of());
 
         public boolean isEmpty() {
-            return hungPaths.isEmpty() && checkpoints.isEmpty();
+            return hungPaths.isEmpty() && checkpoints.isEmpty() && dataSets.isEmpty();
         }
     }
 
     /** Returns the filter if it may exclude a node. */
     public Optional<NodeFilter> ifActive() {
-        return hung.isEmpty() && needs.checkpoints().isEmpty() ? Optional.empty() : Optional.of(this);
+        return hung.isEmpty() && needs.checkpoints().isEmpty() && !room.isActive()
+                ? Optional.empty()
+                : Optional.of(this);
     }
 
     @Override
@@ -43,7 +48,9 @@ public record FileSystemFilter(Needs needs, Set<String> hung) implements NodeFil
 
     @Override
     public boolean allows(NodeRow node) {
-        return !hung.contains(node.name()) && seesCheckpoints(node);
+        return !hung.contains(node.name())
+                && seesCheckpoints(node)
+                && !room.ofAll().contains(node.name());
     }
 
     private boolean seesCheckpoints(NodeRow node) {
@@ -62,6 +69,9 @@ public record FileSystemFilter(Needs needs, Set<String> hung) implements NodeFil
                         "sharing the checkpoint directory of node " + location.getNode(), (int) all.stream()
                                 .filter(node -> !seesCheckpoints(node))
                                 .count())));
+        if (room.isActive()) {
+            exclusions.add(new Exclusion("with room for its data sets", room.nodes()));
+        }
         return exclusions;
     }
 
@@ -78,6 +88,9 @@ public record FileSystemFilter(Needs needs, Set<String> hung) implements NodeFil
                                 ? "its checkpoints are on the disk of node " + location.getNode()
                                         + " (ssctl job requeue --from-step 0 starts it over elsewhere)"
                                 : "it needs nodes that share the checkpoint directory of node " + location.getNode()));
+        if (room.isActive()) {
+            reasons.add(room.reason());
+        }
         return String.join(", and ", reasons);
     }
 }

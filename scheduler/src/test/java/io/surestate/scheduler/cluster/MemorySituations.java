@@ -141,6 +141,13 @@ final class MemorySituations {
                             site.run(with("submit_dir: '/home'", job("t", "waits", 1, HOUR, "")));
                             site.test.conditions("a");
                         }));
+        add("a node gets a cache for data sets", "DATA_SET_ROOM", site -> {
+            site.nodes("a", "b");
+            site.run(on("b", job("t", "busy", 1, 0, "")));
+            site.editNode("a", "status {data_set_room {bytes: 0}}");
+            site.run(with("data_sets {path: '/data'}", job("t", "waits", 1, HOUR, "")));
+            site.editNode("a", "status {data_set_room {bytes: 1}}");
+        });
         add("a cordon leaves no rack that could hold a gang", "CORDON FEWEST_DOMAINS", site -> {
             Stream.of("a0", "a1", "b0").forEach(name -> site.node(name, rackOf(name)));
             site.run(on("a0", job("t", "busy", 1, 0, "")));

@@ -157,7 +157,7 @@ public final class TestCluster {
         return task.getNode();
     }
 
-    private void report(String node, Consumer<StatusReport.Builder> content) {
+    void report(String node, Consumer<StatusReport.Builder> content) {
         NodeStatus status = state().node(node).orElseThrow().node().getStatus();
         StatusReport.Builder report =
                 StatusReport.newBuilder().setNodeEpoch(status.getEpoch()).setSequence(status.getReportSequence() + 1);

@@ -53,6 +53,7 @@ final class SlurmReasons {
             case WAIT_CODE_MIN_READY -> "Resources";
             case WAIT_CODE_FILE_SYSTEM -> NODES + "File system not responding";
             case WAIT_CODE_CHECKPOINT_LOCATION -> NODES + "Checkpoints not visible";
+            case WAIT_CODE_DATA_SET_ROOM -> NODES + "No room for data sets";
             case WAIT_CODE_NAMED_CHANNEL -> NODES + "Kept to its IMEX channel";
             case WAIT_CODE_IMEX_CHANNEL -> NODES + "No free IMEX channel";
             case WAIT_CODE_NODE_POOL -> NODES + "Pool " + wait.getSubject() + " cannot grow";

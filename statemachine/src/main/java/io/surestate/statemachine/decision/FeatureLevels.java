@@ -376,6 +376,9 @@ public final class FeatureLevels {
     /** A job that states no CPU keeps its learned cores when it gets its request back. */
     public static final int KEPT_CORES = 14;
 
+    /** A node's status has the room in its cache of data sets, and a refusal for lack of room uses up no attempt. */
+    public static final int DATA_SET_ROOM = 14;
+
     /** A token can have the role {@code router}. */
     public static final int ROUTERS = 14;
 

@@ -126,18 +126,23 @@ public final class FailedAttempts {
                 RetryDecision.afterIgnoredFailures(ignored).within(job.getSpec()));
     }
 
-    /** Ends an attempt for which the node is to blame. */
     private static void endWithoutBackoff(
             StateTransaction txn, JobEdit edit, Task task, String what, RetryDecision decision) {
+        // The node of a lost task gets no nomination anyway, and is as good as any other once it is back.
+        List<String> suspects =
+                task.getProlog() == PrologResult.PROLOG_RESULT_FAILED ? List.of(task.getNode()) : List.of();
+        endWithoutBackoff(txn, edit, task, what, decision, suspects);
+    }
+
+    /** Ends an attempt for which the node is to blame. */
+    static void endWithoutBackoff(
+            StateTransaction txn, JobEdit edit, Task task, String what, RetryDecision decision, List<String> suspects) {
         String cause = "task " + Tasks.label(task) + " " + what;
         edit.transition(decision.transition())
                 .setNotBeforeMillis(0)
                 .setReason(Tasks.cut(decision.reason(cause + ": " + task.getReason())));
         edit.commit();
         Gang.stop(txn, task.getJobUid(), cause);
-        // The node of a lost task gets no nomination anyway, and is as good as any other once it is back.
-        List<String> suspects =
-                task.getProlog() == PrologResult.PROLOG_RESULT_FAILED ? List.of(task.getNode()) : List.of();
         if (decision.retries() && !InPlaceRestart.begin(txn, task.getJobUid(), suspects)) {
             var _ = SpareFailover.nominate(txn, task.getJobUid(), running -> false);
         }

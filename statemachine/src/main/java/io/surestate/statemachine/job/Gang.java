@@ -88,6 +88,8 @@ public final class Gang {
             StateTransaction txn, JobEntry entry, Task task, boolean denied, StoredOutput tail) {
         if (task.getLeaving()) {
             var _ = ElasticMembership.left(txn, task, task.getReason());
+        } else if (DataSetRefusals.isRefused(txn, task)) {
+            DataSetRefusals.refused(txn, entry, task);
         } else if (task.getState() == TaskState.TASK_STATE_FAILED) {
             FailedAttempts.taskFailed(txn, entry.job(), task, denied, tail);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED && ElasticMembership.canDoWithout(entry, task)) {

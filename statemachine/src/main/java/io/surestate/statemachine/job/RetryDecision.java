@@ -14,6 +14,7 @@ enum RetryDecision {
     NO_ATTEMPT_LEFT("no attempt is left"),
     TOO_MANY_IGNORED_FAILURES("too many failures that were ignored"),
     TOO_MANY_NODE_LOSSES("too many losses"),
+    NO_ROOM("no node can hold its data sets"),
     NO_REQUEUE("noRequeue forbids another start"),
     ARRAY_HAS_SUCCEEDED("another element has succeeded");
 

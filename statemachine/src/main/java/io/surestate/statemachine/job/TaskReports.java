@@ -176,7 +176,7 @@ public final class TaskReports {
     }
 
     private static void countStart(StateTransaction txn, Task ended, Allocation allocation, boolean denied) {
-        if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {
+        if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES) && !DataSetRefusals.isRefused(txn, ended)) {
             NodeStarts.ended(txn, jobOf(txn, allocation).orElseThrow().job(), ended, allocation);
         }
     }

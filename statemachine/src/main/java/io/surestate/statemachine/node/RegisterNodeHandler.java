@@ -240,7 +240,7 @@ public final class RegisterNodeHandler {
                 status.setStartFailures(last.getStartFailures());
             }
         });
-        ReportedConditions.replace(status, hello.getConditions(), txn.timestampMillis());
+        ReportedConditions.replace(txn, status, hello.getConditions());
         return status.build();
     }
 }

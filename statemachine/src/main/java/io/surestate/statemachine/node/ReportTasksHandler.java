@@ -35,7 +35,7 @@ public final class ReportTasksHandler {
         heard.getStatusBuilder().setReportSequence(report.getSequence());
         report.getDevicesList().forEach(device -> health(txn, heard, device));
         if (report.hasConditions()) {
-            ReportedConditions.replace(heard.getStatusBuilder(), report.getConditions(), txn.timestampMillis());
+            ReportedConditions.replace(txn, heard.getStatusBuilder(), report.getConditions());
         }
         if (report.hasHealth() && txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
             new HealthEdit(txn, heard.getStatusBuilder())

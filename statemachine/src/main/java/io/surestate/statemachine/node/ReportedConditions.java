@@ -4,6 +4,8 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.failure.NodeStarts;
 import java.util.TreeMap;
 
@@ -12,7 +14,11 @@ final class ReportedConditions {
     private ReportedConditions() {}
 
     /** Replaces the conditions that the agent reported before; one that persists keeps its start time. */
-    static void replace(NodeStatus.Builder status, NodeConditionList reported, long nowMillis) {
+    static void replace(StateTransaction txn, NodeStatus.Builder status, NodeConditionList reported) {
+        long nowMillis = txn.timestampMillis();
+        if (reported.hasDataSetRoom() && txn.hasLevel(FeatureLevels.DATA_SET_ROOM)) {
+            status.setDataSetRoom(reported.getDataSetRoom());
+        }
         TreeMap<String, NodeCondition> before = new TreeMap<>();
         status.getConditionsList().forEach(condition -> before.put(condition.getName(), condition));
         TreeMap<String, NodeCondition> now = new TreeMap<>();

@@ -44,8 +44,8 @@ class LocalDataTest {
             site.get()
                     .addAgentConfig(
                             node,
-                            "storage: {disks: [{path: '%1$s', size: 1Gi}], dataSetDir: '%1$s', dataSetCacheSize: 1Gi}"
-                                    .formatted(disk));
+                            "storage: {disks: [{path: '%1$s', size: 1Gi}], dataSetDir: '%1$s', dataSetCacheSize: %2$s}"
+                                    .formatted(disk, node.equals("n1") ? "8Mi" : "32Mi"));
         }
         site.get().startNodes(2);
         run("""
@@ -130,6 +130,34 @@ class LocalDataTest {
                         "data set w: " + root + "/private: Permission denied",
                         "hidden from tasks",
                         "0");
+    }
+
+    @Test
+    void aSmallCacheCostsNoAttemptAndOnlyASetThatFitsNowhereFails() throws Exception {
+        assertThat(run("""
+                mkdir -m 755 large huge; head -c 16M /dev/zero >large/file; head -c 40M /dev/zero >huge/file; chmod 644 large/file huge/file
+                sbatch -Q -J busy --exclusive -w n2 --mem=64M -o /dev/null --wrap "sleep 600"
+                until squeue -h -n busy -t R | grep -q .; do sleep 0.5; done
+                bob ssctl job run --name large --memory 64Mi --data-set w=large@1 -- printenv SURESTATE_NODE >/dev/null
+                until bob squeue -h -n large -o %r | grep -o 'No room for data sets'; do sleep 0.5; done
+                bob ssctl get job large | grep -o 'found no room for its data.*\\|1 node has no room for its data sets of 17Mi in 2 files' | sort -u
+                scancel -n busy
+                bob ssctl job wait large >/dev/null; bob ssctl job logs large
+                for job in 1 2; do
+                  bob ssctl job run --follow --memory 64Mi --data-set w=large@1 -- sh -c 'echo $SURESTATE_NODE $SURESTATE_ATTEMPT'
+                done
+                bob ssctl job run --follow --name huge --memory 64Mi --data-set w=huge@1 -- true >/dev/null 2>&1 || true
+                bob ssctl get job huge -o json | grep -o 'DATA_SET_FAILED\\|no node can hold its data sets' | sort -u
+                """))
+                .containsExactly(
+                        "No room for data sets",
+                        "1 node has no room for its data sets of 17Mi in 2 files",
+                        "found no room for its data 1 time",
+                        "n2",
+                        "n2 1",
+                        "n2 1",
+                        "DATA_SET_FAILED",
+                        "no node can hold its data sets");
     }
 
     @Test

@@ -41,7 +41,6 @@ my %OPERATIONS = (
     attributes  => sub { my @stat = $_[1] ? stat $_[0] : lstat $_[0] or die "$_[0]: $!\n"; "@stat[2, 7, 9, 0, 1]" },
     # Calls on the path that this returns reach the same file, whatever is renamed meanwhile.
     hold        => sub { undef $listed[ $_[1] ]; path_of($held[ $_[1] ] = Sandbox::open_source($_[0])) },
-    'set-acl'   => sub { call(setxattr => "$_[0]", 'system.posix_acl_access', pack('H*', $_[1]), length($_[1]) / 2, 0) },
     list        => \&list,
     read        => \&read_part,
     'real-path' => sub { readlink path_of(my $handle = Sandbox::open_source(@_)) },

@@ -27,6 +27,7 @@ public enum Change {
     DEVICE_CONDITIONS(Dependency.INVENTORY),
     QUARANTINE(Dependency.INVENTORY),
     HUNG_PATHS(Dependency.INVENTORY),
+    DATA_SET_ROOM(Dependency.INVENTORY),
     ATTACH_CONDITIONS(Dependency.INVENTORY),
     POOL_MEMBER(Dependency.INVENTORY),
 

@@ -3,11 +3,14 @@ package io.surestate.scheduler.cluster.memory;
 import io.surestate.api.node.AttachConditions;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.DataSetRoom;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DataSetRooms;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.PoolMembers;
 import io.surestate.statemachine.state.query.ReadyReplicas;
@@ -64,6 +67,12 @@ public final class ChangeDetector {
                 found.add(Change.NODE);
             } else {
                 compare(OF_NODE, node.before().get(), node.after().get(), found);
+                addIf(
+                        !found.contains(Change.DATA_SET_ROOM)
+                                && differInRoom(
+                                        node.before().get(), node.after().get(), after),
+                        Change.DATA_SET_ROOM,
+                        found);
                 compareAllocations(
                         before, node.before().get(), after, node.after().get(), found);
             }
@@ -72,6 +81,18 @@ public final class ChangeDetector {
             addIf(!PoolMembers.startable(before).equals(PoolMembers.startable(after)), Change.POOLS, found);
         }
         return found;
+    }
+
+    /** A new copy that every node could hold changes nothing. */
+    private static boolean differInRoom(NodeEntry was, NodeEntry is, ClusterState state) {
+        NodeStatus before = was.node().getStatus();
+        NodeStatus after = is.node().getStatus();
+        if (before.getDataSetRoom().equals(after.getDataSetRoom())) {
+            return before.hasDataSetRoom() != after.hasDataSetRoom();
+        }
+        DataSetRoom smallest = DataSetRooms.smallest(state);
+        return !DataSetRooms.decisive(before.getDataSetRoom(), smallest)
+                .equals(DataSetRooms.decisive(after.getDataSetRoom(), smallest));
     }
 
     private static void compareAllocations(

@@ -97,6 +97,11 @@ public final class Feasibility {
         return !fitsUsableNodes(job) && fits(usableNodes(), smallest(job).ignoringChannel(), NodeScope.ALL);
     }
 
+    /** Returns whether the job would fit the nodes in service if they were empty, and each had all that it needs of file systems. */
+    public boolean fitsWithAllFileSystems(PendingJobs.Entry job) {
+        return fitsUsableNodes(job) || fits(usableNodes(), smallest(job).ignoringFileSystems(), NodeScope.ALL);
+    }
+
     /** Excludes the job's suspect nodes, unless it would not fit on the others outside these windows even after their jobs have ended. */
     public void excludeSuspects(PendingJobs.Entry job, List<Window> closed) {
         RequestClass requests = job.requests();

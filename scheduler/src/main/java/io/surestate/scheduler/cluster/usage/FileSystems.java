@@ -1,14 +1,17 @@
 package io.surestate.scheduler.cluster.usage;
 
 import io.surestate.api.task.CheckpointLocations;
+import io.surestate.api.task.DataSets;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.CheckpointLocation;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.filter.DataSetFilter;
 import io.surestate.scheduler.filter.FileSystemFilter;
 import io.surestate.scheduler.filter.FileSystemFilter.Needs;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DataSetRooms;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,8 +23,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Knows from one state on which nodes in service each path hangs, and which nodes share their {@code checkpointDir}. Not thread-safe. */
+/**
+ * Knows from one state on which nodes in service each path hangs, which nodes share their {@code checkpointDir}, and which have no room
+ * for data sets. Not thread-safe.
+ */
 public final class FileSystems {
+    private static final int ROOM_FILTERS_MAX = 1_024;
+
     private final Map<String, Set<String>> nodesByPath = new TreeMap<>();
     private final Map<Needs, FileSystemFilter> filters = new LinkedHashMap<>();
 
@@ -30,7 +38,13 @@ public final class FileSystems {
 
     private final Optional<CheckpointLocation> mostShared;
 
+    private final DataSetRooms rooms;
+    private final boolean someTakeNoDataSets;
+    private final Map<List<DataSetFilter.Need>, DataSetFilter> roomFilters = new LinkedHashMap<>();
+
     public FileSystems(ClusterState state) {
+        this.rooms = DataSetRooms.of(state);
+        this.someTakeNoDataSets = rooms.caches().values().stream().anyMatch(cache -> cache.getBytes() == 0);
         Map<Long, List<String>> nodesByDirectory = new LinkedHashMap<>();
         for (NodeEntry entry : state.nodes()) {
             String name = entry.node().getName();
@@ -59,7 +73,13 @@ public final class FileSystems {
 
     /** Returns whether {@link #neededBy} has the same result for every job. */
     public boolean givesSameNeedsAs(FileSystems other) {
-        return nodesByPath.keySet().equals(other.nodesByPath.keySet()) && mostShared.equals(other.mostShared);
+        return nodesByPath.keySet().equals(other.nodesByPath.keySet())
+                && mostShared.equals(other.mostShared)
+                && ((hasRoomForAll() && other.hasRoomForAll()) || rooms.equals(other.rooms));
+    }
+
+    private boolean hasRoomForAll() {
+        return rooms.reports().isEmpty() && !someTakeNoDataSets;
     }
 
     /** Returns whether the job's tasks must share a {@code checkpointDir}, and each of several nodes has its own. */
@@ -72,9 +92,27 @@ public final class FileSystems {
         Optional<CheckpointLocation> checkpoints = CheckpointLocations.of(job)
                 .filter(location -> location.getLocal() || mostShared.isPresent())
                 .or(() -> mostShared.filter(any -> needsSharedDirectory(job.getSpec())));
-        return nodesByPath.isEmpty() && checkpoints.isEmpty()
+        List<DataSetFilter.Need> dataSets = dataSets(job);
+        return nodesByPath.isEmpty() && checkpoints.isEmpty() && dataSets.isEmpty()
                 ? Needs.NONE
-                : new Needs(hungPaths(job.getSpec()), checkpoints);
+                : new Needs(hungPaths(job.getSpec()), checkpoints, dataSets);
+    }
+
+    private List<DataSetFilter.Need> dataSets(Job job) {
+        if (hasRoomForAll() || !DataSets.areUsedBy(job.getSpec())) {
+            return List.of();
+        }
+        List<DataSetFilter.Need> needs = job.getSpec().getGroupsList().stream()
+                .map(group -> new DataSetFilter.Need(group.getName(), DataSets.idsOf(job, group)))
+                .toList();
+        return roomFilter(needs).isActive() ? needs : List.of();
+    }
+
+    private DataSetFilter roomFilter(List<DataSetFilter.Need> needs) {
+        if (roomFilters.size() >= ROOM_FILTERS_MAX) {
+            roomFilters.clear();
+        }
+        return roomFilters.computeIfAbsent(needs, first -> DataSetFilter.of(rooms, first));
     }
 
     /** Any task of a gang may get any of its nodes in the next attempt. */
@@ -108,7 +146,7 @@ public final class FileSystems {
                 : filters.computeIfAbsent(needed, first -> {
                     Set<String> nodes = new TreeSet<>();
                     needed.hungPaths().forEach(path -> nodes.addAll(nodesByPath.getOrDefault(path, Set.of())));
-                    return new FileSystemFilter(needed, nodes);
+                    return new FileSystemFilter(needed, nodes, roomFilter(needed.dataSets()));
                 });
     }
 }

@@ -63,7 +63,11 @@ final class WaitClassifier {
         }
         PendingGang gang = job.gangOnAnyDomains(tracker).smallest().withDomainsMax(limits.domainsMax());
         FileSystemFilter.Needs files = job.requests().traits.files();
-        if (!files.isEmpty() && waitsForFileSystem(job, gang, closed)) {
+        if (files.hungPaths().isEmpty() && files.checkpoints().isEmpty()) {
+            if (!files.isEmpty() && waitsForFileSystem(job, gang, closed) && feasibility.fitsWithAllFileSystems(job)) {
+                return WaitReasons.of(WaitCode.WAIT_CODE_DATA_SET_ROOM);
+            }
+        } else if (waitsForFileSystem(job, gang, closed)) {
             return files.hungPaths().isEmpty()
                     ? WaitReasons.of(
                             WaitCode.WAIT_CODE_CHECKPOINT_LOCATION,

@@ -69,10 +69,12 @@ final class ExhaustiveFit {
                     && tasks[i].equals(tasks[i - 1])
                     && gigabits[i] == gigabits[i - 1]
                     && spare[i] == spare[i - 1]
+                    && model.hasSameRoom(slots.get(i).group(), slots.get(i - 1).group())
                     && ties.get(i).equals(ties.get(i - 1));
             for (Host host : model.hosts) {
                 List<String> pools = slots.get(i).group().getPoolsList();
                 if (host.holds(tasks[i])
+                        && host.hasRoomFor(slots.get(i).group())
                         && (pools.isEmpty() || pools.contains(host.pool()))
                         && racks.getOrDefault(ties.get(i), host.rack()) == host.rack()) {
                     eligible[i] |= host.bit()

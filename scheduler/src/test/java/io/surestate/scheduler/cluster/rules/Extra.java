@@ -10,5 +10,8 @@ enum Extra {
     LOCAL_CHECKPOINTS,
 
     /** The queue packs by the policy of the servers, which learns. Otherwise it packs by best fit. */
-    SERVERS_PACKING
+    SERVERS_PACKING,
+
+    /** Some nodes have no room for data sets. Half of the clusters with {@link #DATA_SETS} have this. */
+    SMALL_CACHES
 }

@@ -20,15 +20,23 @@ final class ExtraGenerator {
     private final Set<Extra> present = EnumSet.noneOf(Extra.class);
     private final int channels;
     private final Dice gracePeriods;
+    private final Dice caches;
+
+    /** The first node has room, since no node is avoided if none has. */
+    private boolean isFirstNode = true;
 
     ExtraGenerator(long seed) {
         dice = new Dice(~seed);
         gracePeriods = new Dice(seed ^ FIRST_SEED);
         hasExtras = seed >= FIRST_SEED;
-        for (Extra extra : Extra.values()) {
+        for (Extra extra : EnumSet.complementOf(EnumSet.of(Extra.SMALL_CACHES))) {
             if (dice.percent(extra == Extra.SERVERS_PACKING ? 50 : 30) && hasExtras) {
                 present.add(extra);
             }
+        }
+        caches = new Dice(-seed);
+        if (has(Extra.DATA_SETS) && seed % 2 == 0) {
+            present.add(Extra.SMALL_CACHES);
         }
         channels = has(Extra.IMEX_CHANNELS) ? dice.of(2, 3, 3, 4, 5) : 0;
     }
@@ -39,10 +47,11 @@ final class ExtraGenerator {
 
     /** @param shared says whether the rack has nodes of two parts, which would not be independent if they competed for its channels */
     Host.Equipment equipment(boolean shared) {
-        return new Host.Equipment(
-                has(Extra.BANDWIDTH) ? dice.of(200, 400, 400) : 0,
-                shared && channels > 0 ? 2_048 : channels,
-                has(Extra.DATA_SETS) && dice.percent(40));
+        int gigabits = has(Extra.BANDWIDTH) ? dice.of(200, 400, 400) : 0;
+        boolean hasData = has(Extra.DATA_SETS) && dice.percent(40);
+        boolean lacksRoom = has(Extra.SMALL_CACHES) && !hasData && !isFirstNode && caches.percent(50);
+        isFirstNode = false;
+        return new Host.Equipment(gigabits, shared && channels > 0 ? 2_048 : channels, hasData, lacksRoom);
     }
 
     void addTo(JobSpec.Builder spec, Part part) {

@@ -1,7 +1,9 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.v1.DataSetRoom;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import java.util.Collection;
@@ -24,12 +26,13 @@ record Host(int number, int rack, String model, int gpus, int part, String pool,
      * @param gigabits is the speed of its one NIC, or 0
      * @param channels counts the IMEX channels of its rack, or is 0 if that is no NVLink domain
      */
-    record Equipment(int gigabits, int channels, boolean hasData) {
+    record Equipment(int gigabits, int channels, boolean hasData, boolean lacksRoom) {
         @Override
         public String toString() {
             return (gigabits == 0 ? "" : " " + gigabits + "G")
                     + (channels == 0 ? "" : " " + channels + "ch")
-                    + (hasData ? " data" : "");
+                    + (hasData ? " data" : "")
+                    + (lacksRoom ? " no cache" : "");
         }
     }
 
@@ -68,6 +71,15 @@ record Host(int number, int rack, String model, int gpus, int part, String pool,
     /** Returns whether the empty node could hold the task. */
     boolean holds(Amounts task) {
         return task.gpus() <= gpus && task.cores() <= CORES && (model.equals("a") ? task.onB() : task.onA()) == 0;
+    }
+
+    boolean hasRoomFor(TaskGroup group) {
+        return !equipment.lacksRoom || group.getDataSetsCount() == 0;
+    }
+
+    NodeConditionList conditions() {
+        NodeConditionList.Builder conditions = NodeConditionList.newBuilder();
+        return (equipment.lacksRoom ? conditions.setDataSetRoom(DataSetRoom.getDefaultInstance()) : conditions).build();
     }
 
     NodeSpec spec() {

@@ -38,6 +38,18 @@ record Judge(Findings findings) implements Observer {
             if (missed != 0) {
                 findings.check(Check.MISSED_TURN_GOES_TO_OTHERS, model, missed < model.now, step::toString);
             }
+            if (step.placed().stream()
+                    .anyMatch(held ->
+                            model.nodes(host -> !host.hasRoomFor(held.slot().group())) != 0)) {
+                findings.decided(Extra.SMALL_CACHES, () -> true);
+                findings.check(
+                        Check.TAKERS_HAVE_ROOM_FOR_DATA,
+                        model,
+                        step.placed().stream()
+                                .allMatch(held ->
+                                        held.host().hasRoomFor(held.slot().group())),
+                        step::toString);
+            }
             new PreferenceRule(findings, model, step).check(taker);
             new LimitsRule(
                             (check, holds, problem) -> findings.check(check, model, holds, problem),

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NicShare;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.claim.BackfillReservation;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -114,6 +115,10 @@ final class Model {
                         && gang.spec().getGroupsList().stream().anyMatch(group -> group.getDataSetsCount() > 0)
                 ? nodes(host -> host.equipment().hasData()) & ~gang.failedNodes()
                 : 0;
+    }
+
+    boolean hasSameRoom(TaskGroup one, TaskGroup other) {
+        return hosts.stream().allMatch(host -> host.hasRoomFor(one) == host.hasRoomFor(other));
     }
 
     /** Returns what the jobs of earlier plans have requested of a node's bandwidth. */

@@ -72,6 +72,11 @@ class MutantQueuesTest {
                         Defects.seeingQueuedJobs(job ->
                                 job.getSpecBuilder().getGroupsBuilderList().forEach(TaskGroup.Builder::clearDataSets))),
                 new Mutant(
+                        "caches are ignored",
+                        Check.TAKERS_HAVE_ROOM_FOR_DATA,
+                        1_000_000,
+                        Defects.seeingNodes(node -> node.getStatusBuilder().clearDataSetRoom())),
+                new Mutant(
                         "training is placed like batch work",
                         Check.STARTS_PREFER_THEIR_BANDWIDTH,
                         1_000_002,

@@ -3,10 +3,13 @@ package io.surestate.scheduler.cluster.rules;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.StatusReport;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.CreateReservation;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RegisterNode;
+import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.SuspectNode;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -15,6 +18,21 @@ import java.util.List;
 
 /** Does to nodes what operators and faults do. */
 record NodeActions(Driver driver) {
+    static void register(VirtualCluster cluster, Host host) {
+        cluster.register(host.name(), host.spec());
+        if (host.equipment().lacksRoom()) {
+            NodeStatus status =
+                    cluster.state().node(host.name()).orElseThrow().node().getStatus();
+            StatusReport.Builder report = StatusReport.newBuilder()
+                    .setNodeEpoch(status.getEpoch())
+                    .setSequence(status.getReportSequence() + 1)
+                    .setConditions(host.conditions());
+            cluster.apply(Envelope.newBuilder()
+                    .setReportTasks(
+                            ReportTasks.newBuilder().setNode(host.name()).setReport(report)));
+        }
+    }
+
     static void suspect(VirtualCluster cluster, Host host) {
         cluster.apply(Envelope.newBuilder()
                 .setSuspectNode(SuspectNode.newBuilder()
@@ -78,7 +96,8 @@ record NodeActions(Driver driver) {
                         .setNodeId(host.name())
                         .setBootId(boot)
                         .setIncarnation(boot)
-                        .setSpec(host.spec());
+                        .setSpec(host.spec())
+                        .setConditions(host.conditions());
                 driver.cluster.apply(Envelope.newBuilder()
                         .setRegisterNode(RegisterNode.newBuilder().setHello(hello)));
             }

@@ -38,7 +38,7 @@ record Scenario(
     Driver begin(Observer observer) {
         VirtualCluster cluster = VirtualCluster.empty();
         cluster.advance(TestCluster.START);
-        hosts.forEach(host -> cluster.register(host.name(), host.spec()));
+        hosts.forEach(host -> NodeActions.register(cluster, host));
         for (String model : List.of("a", "b")) {
             cluster.apply(Envelope.newBuilder()
                     .setSetAccelerator(SetAccelerator.newBuilder()

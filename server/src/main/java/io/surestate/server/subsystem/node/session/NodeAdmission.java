@@ -15,6 +15,7 @@ import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.limits.StallLimits;
 import io.surestate.api.limits.StepLimits;
 import io.surestate.api.task.DataSets;
+import io.surestate.api.v1.DataSetSize;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -167,6 +168,11 @@ final class NodeAdmission {
         for (NodeCondition condition : reported.getConditionsList()) {
             token(field + ".name", condition.getName());
             Problems.length(field + ".reason", condition.getReason(), NodeLimits.CONDITION_REASON_CHARS_MAX);
+        }
+        range(field + ".dataSetRoom", reported.getDataSetRoom().getSizesCount(), StagingLimits.DATA_SET_SIZES_MAX);
+        for (DataSetSize size : reported.getDataSetRoom().getSizesList()) {
+            range(field + ".dataSetRoom.ids", size.getIdsCount(), StagingLimits.DATA_SETS_MAX);
+            size.getIdsList().forEach(id -> Problems.length(field + ".dataSetRoom.ids", id, DataSets.ID_CHARS));
         }
     }
 
