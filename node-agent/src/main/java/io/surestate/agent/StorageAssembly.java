@@ -52,8 +52,11 @@ final class StorageAssembly {
         this.agent = agent;
         this.config = set(agent.config().storage());
         Path launcher = agent.data("lib").resolve(Spawner.LAUNCHER).toAbsolutePath();
-        this.namedCache =
-                set(config.dataSetDir()).isEmpty() ? Optional.empty() : own(set(config.dataSetDir()), "datasets");
+        this.namedCache = set(config.dataSetDir()).isEmpty()
+                ? Optional.empty()
+                : own(
+                        set(config.dataSetDir()),
+                        "surestate-datasets-" + agent.config().nodeName());
         Path dataDir = agent.dataDir().path().toRealPath();
         this.cacheDisk =
                 set(config.dataSetDir()).isEmpty() ? Optional.of(dataDir) : namedCache.map(DiskDirectory::path);
@@ -73,12 +76,10 @@ final class StorageAssembly {
     }
 
     /** Several agents of one machine may name the same path. */
-    private Optional<DiskDirectory> own(String parent, String purpose) {
+    private Optional<DiskDirectory> own(String parent, String name) {
         try {
-            return Optional.of(DiskDirectory.create(
-                    Path.of(parent),
-                    "surestate-" + purpose + "-" + agent.config().nodeName(),
-                    agent.dataDir().path()));
+            return Optional.of(
+                    DiskDirectory.create(Path.of(parent), name, agent.dataDir().path()));
         } catch (IOException failed) {
             leaveOut(String.valueOf(failed.getMessage()));
             return Optional.empty();
@@ -102,7 +103,8 @@ final class StorageAssembly {
         Map<Path, String> names = new HashMap<>();
         List<DiskSizes.Request> requests = new ArrayList<>();
         for (StorageConfig.Disk disk : set(config.disks())) {
-            Optional<DiskDirectory> root = own(set(disk.path()), "tasks");
+            Optional<DiskDirectory> root =
+                    own(set(disk.path()), LocalDisk.rootName(set(agent.config().nodeName())));
             Optional<String> same = root.map(own -> names.putIfAbsent(own.path(), set(disk.name())));
             if (same.isPresent()) {
                 leaveOut(disk.path() + " is the disk " + same.get() + " (expected: each directory once)");
@@ -119,13 +121,13 @@ final class StorageAssembly {
         Map<String, Long> sizes = DiskSizes.of(requests);
         List<LocalDisk> opened = new ArrayList<>();
         for (Map.Entry<String, DiskDirectory> root : roots.entrySet()) {
-            Optional<ProjectQuotas> quotas = ProjectQuotas.of(root.getValue().path());
-            LOG.info(
-                    "Disk {} at {} has {} quotas",
+            DiskDirectory directory = root.getValue();
+            opened.add(new LocalDisk(
                     root.getKey(),
-                    root.getValue().path(),
-                    quotas.isPresent() ? "project" : "no");
-            opened.add(new LocalDisk(root.getKey(), root.getValue(), quotas, set(sizes.get(root.getKey()))));
+                    directory,
+                    directory.sibling("surestate-tasks-" + agent.config().nodeName()),
+                    ProjectQuotas.of(root.getKey(), directory.path()),
+                    set(sizes.get(root.getKey()))));
         }
         return opened;
     }
@@ -154,7 +156,10 @@ final class StorageAssembly {
 
     /** Returns the directories outside {@code dataDir} of which a task may see only its own part. */
     List<Path> hidden() {
-        return directories().map(DiskDirectory::path).toList();
+        return Stream.concat(
+                        directories().map(DiskDirectory::path),
+                        disks.stream().flatMap(disk -> disk.formerRoot().stream()))
+                .toList();
     }
 
     private Stream<DiskDirectory> directories() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.storage.LocalDisk;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Hello;
@@ -78,7 +79,7 @@ class LocalDisksTest {
     }
 
     private Path home(String disk, String id) {
-        return root.resolve(disk).resolve("surestate-tasks-n").resolve(id);
+        return root.resolve(disk).resolve(LocalDisk.rootName("n")).resolve(id);
     }
 
     private void awaitCondition(String text) {
@@ -170,16 +171,58 @@ class LocalDisksTest {
                         + UNTIL_TOLD.formatted(root)));
         await("its start", () -> Files.exists(root.resolve("up")));
         program.kill();
-        Files.createDirectories(home("fast", "a-9").resolve("data"));
+        Files.createDirectories(home("fast", "a-9").resolve("d"));
         program.start(config);
         await(
                 "the removal of a stray directory",
                 () -> home("fast", "").toFile().list().length == 0);
-        assertThat(home("slow", "a-1").resolve("data/full")).hasSize(4 << 20);
+        assertThat(home("slow", "a-1").resolve("d/full")).hasSize(4 << 20);
 
         Files.createFile(root.resolve("go"));
         program.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
         assertThat(home("slow", "")).isEmptyDirectory();
+    }
+
+    /** Python's multiprocessing adds 32 bytes to TMPDIR, and a socket's path has at most 107. */
+    @Test
+    void theDirectoryAddsAtMost30BytesToThePathOfItsDisk() throws IOException {
+        String id = "000000ffffffffff-0f0000";
+        DesiredTask.Builder task = on("fast", 1, "printf %s $SURESTATE_STORAGE_DIR >" + root + "/path").toBuilder();
+        task.getAllocationBuilder().setId(id);
+        leader.want(task.build());
+        program.awaitState(id, TaskState.TASK_STATE_SUCCEEDED);
+
+        String disk = root.toRealPath() + "/fast";
+        assertThat(Files.readString(root.resolve("path")))
+                .startsWith(disk)
+                .hasSizeLessThanOrEqualTo(disk.length() + 30);
+    }
+
+    @Test
+    void aTaskOfTheLastReleaseKeepsItsDirectoryUntilItsEnd() throws IOException {
+        Path former = root.resolve("fast/surestate-tasks-n");
+        leader.want(on(
+                "fast",
+                1,
+                "true" + UNTIL_TOLD.formatted(root) + "; head -c 6M /dev/zero >" + former + "/a-1/data/file; "
+                        + AgentProgram.ENDLESS));
+        await("its start", () -> Files.exists(root.resolve("up")));
+        program.kill();
+        Files.move(home("fast", "a-1/d"), home("fast", "a-1/data"));
+        Files.move(home("fast", ""), former);
+        Files.createDirectories(former.resolve("a-9/data"));
+        program.start(config);
+        await("the removal of a stray directory", () -> former.toFile().list().length == 1);
+        assertThat(former.resolve("a-1/data")).isDirectory();
+
+        Files.createFile(root.resolve("go"));
+        program.awaitState("a-1", TaskState.TASK_STATE_FAILED);
+        assertThat(leader.report("a-1").getEndCode()).isEqualTo(EndCode.END_CODE_STORAGE_EXCEEDED);
+        assertThat(former).isEmptyDirectory();
+
+        program.kill();
+        program.start(config);
+        await("the removal of the empty directory", () -> !Files.exists(former));
     }
 
     @Test
@@ -209,7 +252,7 @@ class LocalDisksTest {
         program.awaitState("a-2", TaskState.TASK_STATE_SUCCEEDED);
         assertThat(TaskStates.isFinal(leader.state("a-1"))).isFalse();
 
-        chattr.execute(List.of("-i", home("fast", "a-1") + "/data/file"));
+        chattr.execute(List.of("-i", home("fast", "a-1") + "/d/file"));
         program.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
         assertThat(home("fast", "")).isEmptyDirectory();
     }

@@ -79,9 +79,7 @@ public final class DiskDirectory {
                 Files.createDirectory(
                         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
-            // The parent may be open to all, as /tmp is.
-            if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
-                    || !Files.getOwner(path).equals(Files.getOwner(Path.of("/proc/self")))) {
+            if (!isOwn(path)) {
                 throw new IOException(
                         path + " was not made by the agent (expected: absent, or a directory of its account)");
             }
@@ -90,6 +88,18 @@ public final class DiskDirectory {
             throw new IOException(
                     parent + " is not writable (expected: a directory that the agent's account can write)", denied);
         }
+    }
+
+    /** Returns the agent's directory of this name beside this one, if there is one. It deletes one that is empty. It may block. */
+    public Optional<Path> sibling(String name) throws IOException {
+        Path sibling = path.resolveSibling(name);
+        return isOwn(sibling) && !sibling.toFile().delete() ? Optional.of(sibling) : Optional.empty();
+    }
+
+    /** The parent may be open to all, as /tmp is. */
+    private static boolean isOwn(Path directory) throws IOException {
+        return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(directory).equals(Files.getOwner(Path.of("/proc/self")));
     }
 
     private static void requireDirectory(Path parent) throws IOException {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds directories to a size by the project quotas of XFS or ext4. Both then give the limit as the size of such a directory's file
- * system, by which this class sees whether it holds. Sources: xfs_quota(8) and chattr(1). Every call may block.
+ * Holds directories to a size by the project quotas of XFS or ext4. Both give a limit as the size of such a directory's file system
+ * only while they enforce it, by which this class sees whether it holds. Source: xfs_quota(8). Every call may block.
  */
 public record ProjectQuotas(Path mountPoint) {
     private static final Logger LOG = LoggerFactory.getLogger(ProjectQuotas.class);
@@ -24,43 +24,78 @@ public record ProjectQuotas(Path mountPoint) {
     /** The operator's own projects have lower ids. */
     private static final long FIRST_PROJECT = 1L << 30;
 
-    /** Returns the quotas of a directory's file system, if it is mounted with them and the agent can set them. */
-    public static Optional<ProjectQuotas> of(Path directory) {
-        String mountPoint = new Program("findmnt", BOUNDS)
-                                .run(List.of("-nfO", "prjquota", "-o", "TARGET", "-T", directory.toString()))
-                        instanceof Program.Output found
-                ? found.text().strip()
-                : "";
-        if (mountPoint.isEmpty()) {
+    private static final long PROBE_BYTES = 1 << 20;
+
+    /** Returns the quotas of the file system of the agent's directory if one holds there on trial, and logs the outcome. */
+    public static Optional<ProjectQuotas> of(String disk, Path directory) {
+        try {
+            ProjectQuotas quotas = tried(directory);
+            LOG.info(
+                    "Disk {} at {} has project quotas{}",
+                    disk,
+                    directory,
+                    Files.getFileStore(directory).type().equals("xfs") ? "" : ", which do not hold for root");
+            return Optional.of(quotas);
+        } catch (IOException unusable) {
+            LOG.info("Disk {} at {} has no quotas: {}", disk, directory, unusable.getMessage());
             return Optional.empty();
         }
-        if (!Tools.find().privileged()
-                || Tools.path("xfs_quota").isEmpty()
-                || Tools.path("chattr").isEmpty()) {
-            LOG.warn(
-                    "Project quotas of {} not used (expected: an agent that is root, with xfsprogs and e2fsprogs)",
-                    mountPoint);
-            return Optional.empty();
-        }
-        return Optional.of(new ProjectQuotas(Path.of(mountPoint)));
     }
 
-    /** Gives an empty directory a project of its own. If that fails, the directory is only measured. */
+    private static ProjectQuotas tried(Path directory) throws IOException {
+        if (!(new Program("findmnt", BOUNDS)
+                                .run(List.of("-nfO", "prjquota", "-o", "TARGET", "-T", directory.toString()))
+                        instanceof Program.Output found)
+                || found.text().isBlank()) {
+            throw new IOException("it is not mounted with prjquota");
+        }
+        if (!Tools.find().privileged()) {
+            throw new IOException("the agent is not root");
+        }
+        ProjectQuotas quotas = new ProjectQuotas(Path.of(found.text().strip()));
+        Path probe = Files.createTempDirectory(directory, "probe.");
+        try {
+            quotas.limit(probe, PROBE_BYTES);
+        } finally {
+            quotas.clear(probe);
+            Files.delete(probe);
+        }
+        return quotas;
+    }
+
+    /**
+     * Gives an empty directory a project of its own. XFS refuses {@code chattr +P} up to Linux 5.10.
+     *
+     * @throws IOException if the quota does not hold
+     */
     void limit(Path directory, long bytes) throws IOException {
         String project = projectOf(directory);
+        // xfs_quota splits its commands at blanks, so they name no path. It also exits with 0 after some failures.
         List<Program.Result> results = List.of(
-                setLimit(project, bytes),
-                new Program("chattr", BOUNDS).run(List.of("+P", "-p", project, directory.toString())));
-        if (usedBytes(directory, bytes).isEmpty()) {
-            LOG.warn("Quota of {} not set: {}", directory, results);
+                new Program("xfs_quota", BOUNDS)
+                        .runThrough(
+                                List.of("env", "--chdir", directory.toString()),
+                                List.of("-x", "-f", "-c", "project -s -p . " + project, mountPoint.toString())),
+                setLimit(project, bytes));
+        if (directory.toFile().getTotalSpace() != bytes) {
+            throw new IOException(
+                    results.getFirst() instanceof Program.Missing
+                            ? "xfs_quota is missing (expected: xfsprogs)"
+                            : "the limit has no effect: " + results);
         }
     }
 
-    /** Returns nothing unless the directory has a quota of this size. */
+    /**
+     * Returns nothing unless the directory has a quota of this size, whose free space tells its use. That is not so at the limit,
+     * beyond which root writes on ext4, nor if the disk has no more room, which newer kernels then give instead.
+     */
     OptionalLong usedBytes(Path directory, long limitBytes) {
         File limited = directory.toFile();
+        long free = limited.getFreeSpace();
         return limited.getTotalSpace() == limitBytes
-                ? OptionalLong.of(limitBytes - limited.getFreeSpace())
+                        && free > 0
+                        && free < mountPoint.toFile().getFreeSpace()
+                ? OptionalLong.of(limitBytes - free)
                 : OptionalLong.empty();
     }
 

@@ -13,12 +13,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes, measures and removes one task's directory on a local disk. The task owns only a subdirectory, so it can neither replace its
  * directory nor change the project by which the agent finds its quota. Every call may block.
  */
-record Scratch(LocalDisk disk, String allocationId) {
+record Scratch(LocalDisk disk, String allocationId, Path home, Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger(Scratch.class);
+    private static final Pattern PADDED = Pattern.compile("(?=.{16}-.{6}$)0*(\\p{XDigit}+-)0*(\\p{XDigit}+)");
     private static final Program.Bounds BOUNDS = Program.Bounds.ofSystem(Duration.ofHours(1));
     private static final long MEBIBYTE = 1 << 20;
 
@@ -27,12 +33,17 @@ record Scratch(LocalDisk disk, String allocationId) {
         return (storageBytes + 2 * MEBIBYTE - 1) / MEBIBYTE * MEBIBYTE;
     }
 
-    private Path home() {
-        return disk.root().resolve(allocationId);
+    /** Programs make sockets in it, whose paths have at most 107 bytes, so its name is the id without leading zeros. */
+    static Scratch of(LocalDisk disk, String allocationId) {
+        Matcher padded = PADDED.matcher(allocationId);
+        Path home = disk.root().resolve(padded.matches() ? padded.group(1) + padded.group(2) : allocationId);
+        return new Scratch(disk, allocationId, home, home.resolve("d"));
     }
 
-    Path directory() {
-        return home().resolve("data");
+    /** Returns the directory that an agent of 0.8.0 has made below this root. */
+    static Scratch former(LocalDisk disk, Path root, String allocationId) {
+        Path home = root.resolve(allocationId);
+        return new Scratch(disk, allocationId, home, home.resolve("data"));
     }
 
     /** Creates the directory empty, and with a quota if the file system has such. */
@@ -41,7 +52,14 @@ record Scratch(LocalDisk disk, String allocationId) {
         Files.createDirectory(home());
         TaskDirectory.letPass(home());
         if (disk.quotas().isPresent()) {
-            disk.quotas().get().limit(home(), limitBytes);
+            try {
+                disk.quotas().get().limit(home(), limitBytes);
+            } catch (IOException failed) {
+                LOG.warn(
+                        "Storage of allocation {} has no quota, and is only measured: {}",
+                        allocationId,
+                        failed.getMessage());
+            }
         }
         Files.createDirectory(
                 directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -11,6 +11,7 @@ import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.StorageShare;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,9 +19,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,9 @@ public final class StorageStage extends PrestartStage {
 
     private final List<LocalDisk> disks;
     private final StorageMeter meter;
+
+    /** Holds, by allocation, the directories that were there at the start, since those of 0.8.0 have other paths. */
+    private final Map<String, Scratch> recovered = new ConcurrentHashMap<>();
 
     /** Holds, by allocation, why its directory could not be removed. */
     private final ConcurrentNavigableMap<String, String> failures = new ConcurrentSkipListMap<>();
@@ -58,29 +64,37 @@ public final class StorageStage extends PrestartStage {
 
     @Override
     public List<RecoveredTask> recover(List<KnownTask> launched) {
-        Map<String, KnownTask> known =
-                launched.stream().collect(Collectors.toMap(KnownTask::allocationId, task -> task));
         for (LocalDisk disk : disks) {
-            for (String id : Objects.requireNonNullElse(disk.root().toFile().list(), new String[0])) {
-                KnownTask task = known.get(id);
-                if (task == null) {
-                    discard(disk, id);
-                } else {
-                    track(id);
-                    share(task.desired())
-                            .filter(any -> !task.ended())
-                            .ifPresent(held -> meter.watch(new Scratch(disk, id), Scratch.limitFor(held.getBytes())));
-                }
-            }
+            recover(launched, disk.root(), id -> Scratch.of(disk, id));
+            disk.formerRoot().ifPresent(root -> recover(launched, root, id -> Scratch.former(disk, root, id)));
         }
         return List.of();
     }
 
+    private void recover(List<KnownTask> launched, Path root, Function<String, Scratch> scratchOf) {
+        Map<Path, KnownTask> known = launched.stream()
+                .collect(Collectors.toMap(
+                        task -> scratchOf.apply(task.allocationId()).home(), task -> task));
+        for (File entry : Objects.requireNonNullElse(root.toFile().listFiles(), new File[0])) {
+            KnownTask task = known.get(entry.toPath());
+            if (task == null) {
+                discard(entry, scratchOf.apply("trash." + UUID.randomUUID()));
+            } else {
+                Scratch scratch = scratchOf.apply(task.allocationId());
+                recovered.put(task.allocationId(), scratch);
+                track(task.allocationId());
+                share(task.desired())
+                        .filter(any -> !task.ended())
+                        .ifPresent(held -> meter.watch(scratch, Scratch.limitFor(held.getBytes())));
+            }
+        }
+    }
+
     /** The directory first gets another name, because its task may still be started. */
-    private void discard(LocalDisk disk, String id) {
-        String trash = "trash." + UUID.randomUUID();
-        if (disk.root().resolve(id).toFile().renameTo(disk.root().resolve(trash).toFile())) {
-            tearDownOrphan(trash);
+    private void discard(File entry, Scratch trash) {
+        if (entry.renameTo(trash.home().toFile())) {
+            recovered.put(trash.allocationId(), trash);
+            tearDownOrphan(trash.allocationId());
         }
     }
 
@@ -103,7 +117,7 @@ public final class StorageStage extends PrestartStage {
                 .orElseThrow(() -> new IOException(Names.message(
                         "storage", held.getStorage(), "a usable one of storage.disks of this node's agent")));
         disk.directory().restore();
-        Scratch scratch = new Scratch(disk, launch.allocationId());
+        Scratch scratch = Scratch.of(disk, launch.allocationId());
         long limitBytes = Scratch.limitFor(held.getBytes());
         scratch.create(limitBytes, Accounts.Numbers.of(launch.workDirectory()));
         meter.watch(scratch, limitBytes);
@@ -125,7 +139,12 @@ public final class StorageStage extends PrestartStage {
         meter.forget(allocationId);
         try {
             for (LocalDisk disk : disks) {
-                new Scratch(disk, allocationId).remove();
+                Scratch.of(disk, allocationId).remove();
+            }
+            Scratch found = recovered.get(allocationId);
+            if (found != null) {
+                found.remove();
+                recovered.remove(allocationId);
             }
             failures.remove(allocationId);
             return true;

@@ -83,7 +83,7 @@ class LocalDataTest {
                     command: [sh, /run/surestate/data/w/probe]
                 END
                 bob ssctl job submit -f job.yaml --wait >/dev/null; bob ssctl job logs contained
-                ls nvme/surestate-tasks-n1
+                find nvme/ss-* -mindepth 1
                 """)).containsExactly("weights", "read-only", "init", "n1");
     }
 
