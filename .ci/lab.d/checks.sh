@@ -2,7 +2,8 @@
 # What must work on the node under the shipped unit. Each check runs in a shell of its own, in an empty directory that the node can write, and ends at the
 # first command that fails. $job is a name for its job.
 
-checks=(batch_rdma rdma_traffic image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied maintenance)
+checks=(batch_rdma rdma_traffic image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied maintenance
+  upgrade_passes upgrade_fails repair_shutdown repair_crash)
 
 # Runs a job to its end.
 run_job() { client timeout 600 ssctl job run --name "$job" --follow "$@"; }
@@ -123,3 +124,49 @@ check_maintenance() {
 }
 
 maintenance_waits_for_job() { client ssctl maintenance status "$job" | grep -F "waits for job default/$job"; }
+
+# maintain_with SCRIPT: runs a maintenance whose hook is this script, once, and leaves its status in status.out.
+maintain_with() {
+  on_node sh -c 'echo "$1" >/run/lab-repair' - "$1"
+  trap 'on_node rm -f /run/lab-repair; client ssctl delete maintenance "$job"; client ssctl node uncordon lab' EXIT
+  client ssctl maintenance start "$job" lab --stable-after 5s
+  client timeout 1500 ssctl maintenance status "$job" --wait || true
+  client ssctl maintenance status "$job" | tee status.out
+  [[ $(on_node grep -cxF "$job" /var/log/lab-repairs) == 1 ]]
+}
+
+# upgrade_and SCRIPT: the hook installs the agent's package under a higher version, which restarts the agent, and then goes on.
+upgrade_and() {
+  local version agent
+  version=$(dpkg-deb --field "$shared/agent.deb" Version)+$EPOCHSECONDS
+  dpkg-deb --raw-extract "$shared/agent.deb" "$state/$job"
+  sed -i "s/^Version: .*/Version: $version/" "$state/$job/DEBIAN/control"
+  dpkg-deb --build "$state/$job" agent.deb
+  agent=$(on_node systemctl show --property MainPID surestate-agent)
+  maintain_with "dpkg --install --force-confold --no-triggers $PWD/agent.deb; $1"
+  [[ $(on_node dpkg-query --show --showformat '${Version}' surestate-agent) == "$version" ]]
+  [[ $(on_node systemctl show --property MainPID surestate-agent) != "$agent" ]]
+}
+
+check_upgrade_passes() {
+  upgrade_and "echo '{\"rebooting\": false}'"
+  grep -w COMPLETED status.out
+}
+
+check_upgrade_fails() {
+  upgrade_and "echo the firmware is wrong; exit 1"
+  grep -w FAILED status.out
+  grep -E 'exit code 1: .*the firmware is wrong' status.out
+}
+
+check_repair_shutdown() {
+  maintain_with "systemctl reboot; sleep 3600"
+  grep -w COMPLETED status.out
+}
+
+# The machine resets at once, as after a power cut.
+check_repair_crash() {
+  maintain_with "sync; echo b >/proc/sysrq-trigger"
+  grep -w FAILED status.out
+  grep -F "no result" status.out
+}

@@ -55,7 +55,7 @@ configure_agent() {
 clusterId: lab
 servers: ["$host_address:7300"]
 dataDir: /var/lib/surestate-agent
-drivers: {controlGroups: "${cgroups:-REQUIRED}", user: nobody, users: [daemon], images: [$shared, $nfs], mounts: [$shared, $nfs]${1:+, $1}}
+drivers: {controlGroups: "${cgroups:-REQUIRED}", user: nobody, users: [daemon${more_users:-}], images: [$shared, $nfs], mounts: [$shared, $nfs]${1:+, $1}}
 hooks:
   prolog: {program: /usr/local/sbin/lab-prolog}
   repair: {program: /usr/local/sbin/lab-repair, reboots: true}

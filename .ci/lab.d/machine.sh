@@ -5,6 +5,7 @@ virtiofsd=/usr/lib/qemu/virtiofsd
 # The address of the host in the lab's network namespace.
 host_address=192.0.2.1
 command_port=7399
+kernel=$cache/$(basename "${SURESTATE_LAB_KERNEL:-kernel}" .deb)
 
 require_packages() {
   local package missing=()
@@ -17,16 +18,21 @@ require_packages() {
 
 # Unpacks Debian's kernel without installing it. The kernel for clouds has no Soft-RoCE.
 fetch_kernel() {
-  [[ ! -d $cache/kernel ]] || return 0
+  [[ ! -d $kernel ]] || return 0
   local package partial
-  package=$(apt-cache depends linux-image-amd64 | awk '$1 == "Depends:" {print $2; exit}')
-  [[ -n $package ]] || die "apt knows no linux-image-amd64 (run apt-get update)"
-  say "downloading $package"
   partial=$(mktemp -d "$cache/partial.XXXXXX")
-  (cd "$partial" && apt-get -qq -o APT::Sandbox::User=root download "$package" && dpkg-deb --extract ./*.deb . && rm ./*.deb)
-  depmod --basedir "$partial" "${package#linux-image-}"
+  if [[ -n ${SURESTATE_LAB_KERNEL:-} ]]; then
+    cp "$SURESTATE_LAB_KERNEL" "$partial/kernel.deb"
+  else
+    package=$(apt-cache depends linux-image-amd64 | awk '$1 == "Depends:" {print $2; exit}')
+    [[ -n $package ]] || die "apt knows no linux-image-amd64 (run apt-get update)"
+    say "downloading $package"
+    (cd "$partial" && apt-get -qq -o APT::Sandbox::User=root download "$package")
+  fi
+  (cd "$partial" && dpkg-deb --extract ./*.deb . && rm ./*.deb)
+  depmod --basedir "$partial" "$(ls "$partial/lib/modules")"
   chmod 755 "$partial"
-  mv -T "$partial" "$cache/kernel"
+  mv -T "$partial" "$kernel"
 }
 
 make_initramfs() {
@@ -36,10 +42,10 @@ make_initramfs() {
   cp "$parts/guest/init" "$root/"
   cp -r "$parts/guest" "$root/"
   # The numbers keep the order of the modules' dependencies.
-  modprobe --dirname "$cache/kernel" --set-version "$release" --show-depends --all virtio_pci virtiofs overlay virtio_blk crc32c_generic ext4 |
+  modprobe --dirname "$kernel" --set-version "$release" --show-depends --all virtio_pci virtiofs overlay virtio_blk crc32c_generic ext4 |
     awk '$1 == "insmod" && !seen[$2]++ {print 100 + NR, $2}' |
     while read -r number module; do cp "$module" "$root/modules/$number.ko"; done
-  printf '%s=%q\n' modules "$cache/kernel/lib/modules/$release" shared "$shared" >"$root/settings"
+  printf '%s=%q\n' modules "$kernel/lib/modules/$release" shared "$shared" >"$root/settings"
   (cd "$root" && find . | cpio --create --format=newc --quiet) >"$state/initramfs.cpio"
 }
 
@@ -57,7 +63,7 @@ boot_machine() {
   chmod 1777 "$shared"
   fetch_kernel
   local release
-  release=$(ls "$cache/kernel/lib/modules")
+  release=$(ls "$kernel/lib/modules")
   make_initramfs "$release"
   truncate --size 4G "$state/disk" "$state/layer"
   mkfs.ext4 -q "$state/disk"
@@ -74,7 +80,7 @@ boot_machine() {
     -chardev socket,id=shared,path="$state/shared.socket" -device vhost-user-fs-pci,chardev=shared,tag=shared \
     -drive file="$state/disk",format=raw,if=virtio,cache=unsafe -drive file="$state/layer",format=raw,if=virtio,cache=unsafe \
     -netdev user,id=management,hostfwd=tcp:127.0.0.1:$command_port-:$command_port -device virtio-net-pci,netdev=management,romfile= \
-    -kernel "$cache/kernel/boot/vmlinuz-$release" -initrd "$state/initramfs.cpio" \
+    -kernel "$kernel/boot/vmlinuz-$release" -initrd "$state/initramfs.cpio" \
     -append "console=ttyS0 quiet mitigations=off systemd.unit=lab.target systemd.default_timeout_start_sec=600"
   await 600 has_booted || die "the node did not boot: $(tail -n 20 "$state/qemu.log")"
   say "the node runs Linux $release; shared directory: $shared"
