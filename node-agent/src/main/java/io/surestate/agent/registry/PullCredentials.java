@@ -18,16 +18,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A job's credentials for registries. Of a Docker configuration only user names and passwords are taken, because its
+ * A job's credentials for registries. Of a Docker configuration only user names, passwords and identity tokens are taken, because its
  * credential helpers would be run as root. Immutable.
  *
- * @param auths by registry, with or without a part of a repository, {@code USER:PASSWORD} in Base64
+ * @param auths by registry, with or without a part of a repository
  */
-record PullCredentials(SortedMap<String, String> auths) {
+record PullCredentials(SortedMap<String, Login> auths) {
     private static final PullCredentials NONE = new PullCredentials(new TreeMap<>());
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCKER_CONFIG = ".dockerconfigjson";
+
+    /**
+     * Holds the credentials for one scope.
+     *
+     * @param auth is {@code USER:PASSWORD} in Base64
+     * @param identityToken is exchanged for an access token in place of the password, unless it is empty
+     */
+    record Login(String auth, String identityToken) {
+        @Override
+        public String toString() {
+            return "a login";
+        }
+    }
 
     static PullCredentials of(DesiredTask task, ImageReference image) throws ImageException {
         PullCredentials all = NONE;
@@ -43,14 +56,18 @@ record PullCredentials(SortedMap<String, String> auths) {
      * @param registry for which a plain user name and password hold
      */
     private PullCredentials with(String secret, Map<String, ByteString> values, String registry) throws ImageException {
-        SortedMap<String, String> all = new TreeMap<>(auths);
+        SortedMap<String, Login> all = new TreeMap<>(auths);
         ByteString user = values.get("username");
         ByteString password = values.get("password");
         ByteString config = values.getOrDefault(DOCKER_CONFIG, values.getOrDefault("value", ByteString.EMPTY));
         if (user != null && password != null) {
             all.putIfAbsent(
                     registry,
-                    encode(user.toStringUtf8().strip(), password.toStringUtf8().stripTrailing()));
+                    new Login(
+                            encode(
+                                    user.toStringUtf8().strip(),
+                                    password.toStringUtf8().stripTrailing()),
+                            ""));
         } else if (!addAll(secret, config, all)) {
             throw new ImageException("imagePullSecrets: secret " + secret + " has no credentials (expected: the keys "
                     + "username and password, or a Docker config.json with auths)");
@@ -58,14 +75,14 @@ record PullCredentials(SortedMap<String, String> auths) {
         return new PullCredentials(all);
     }
 
-    private static boolean addAll(String secret, ByteString config, SortedMap<String, String> all)
+    private static boolean addAll(String secret, ByteString config, SortedMap<String, Login> all)
             throws ImageException {
-        Map<String, String> found = read(config);
-        if (!found.values().stream().allMatch(PullCredentials::isLogin)) {
+        Map<String, Login> found = read(config);
+        if (!found.values().stream().map(Login::auth).allMatch(PullCredentials::isLogin)) {
             throw new ImageException(
                     "imagePullSecrets: secret " + secret + " has a malformed auth (expected: USER:PASSWORD in Base64)");
         }
-        found.forEach((scope, auth) -> all.putIfAbsent(scope, auth));
+        found.forEach((scope, login) -> all.putIfAbsent(scope, login));
         return !found.isEmpty();
     }
 
@@ -79,8 +96,8 @@ record PullCredentials(SortedMap<String, String> auths) {
         }
     }
 
-    private static SortedMap<String, String> read(ByteString config) {
-        SortedMap<String, String> all = new TreeMap<>();
+    private static SortedMap<String, Login> read(ByteString config) {
+        SortedMap<String, Login> all = new TreeMap<>();
         try {
             for (Map.Entry<String, JsonNode> entry :
                     JSON.readTree(config.newInput()).path("auths").properties()) {
@@ -90,8 +107,11 @@ record PullCredentials(SortedMap<String, String> auths) {
                                 login.path("username").asText(),
                                 login.path("password").asText())
                         : login.path("auth").asText();
-                if (!auth.isEmpty()) {
-                    all.putIfAbsent(scope(entry.getKey()), auth);
+                String token = login.path("identitytoken").asText("");
+                if (!auth.isEmpty() || !token.isEmpty()) {
+                    // skopeo ignores the token of an entry without a user.
+                    all.putIfAbsent(
+                            scope(entry.getKey()), new Login(auth.isEmpty() ? encode("<token>", "") : auth, token));
                 }
             }
             return all;
@@ -118,7 +138,10 @@ record PullCredentials(SortedMap<String, String> auths) {
                 .max(Comparator.comparingInt(entry -> entry.getKey().length()))
                 .map(entry -> {
                     ObjectNode file = JSON.createObjectNode();
-                    file.putObject("auths").putObject(image.registry()).put("auth", entry.getValue());
+                    file.putObject("auths")
+                            .putObject(image.registry())
+                            .put("auth", entry.getValue().auth())
+                            .put("identitytoken", entry.getValue().identityToken());
                     return file.toString();
                 });
     }

@@ -1,5 +1,7 @@
 package io.surestate.agent.registry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -31,6 +33,9 @@ final class FaultyRegistry implements AutoCloseable {
     private final String manifest;
     volatile Fault fault = Fault.NONE;
 
+    /** If it is not empty, a client must first exchange it for an access token, as at Azure's registries. */
+    volatile String identityToken = "";
+
     FaultyRegistry(Path layout, String manifest, SSLContext tls) throws IOException {
         this.layout = layout;
         this.manifest = manifest;
@@ -55,6 +60,9 @@ final class FaultyRegistry implements AutoCloseable {
         String path = exchange.getRequestURI().getPath();
         if (fault == Fault.SILENT) {
             closed.await();
+        } else if (!identityToken.isEmpty()
+                && !"Bearer granted".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            authenticate(exchange);
         } else if (path.equals("/v2/")) {
             exchange.sendResponseHeaders(200, -1);
         } else if (fault == Fault.RATE_LIMIT) {
@@ -62,6 +70,17 @@ final class FaultyRegistry implements AutoCloseable {
             exchange.sendResponseHeaders(429, -1);
         } else {
             send(exchange, path.contains("/manifests/"), path);
+        }
+    }
+
+    private void authenticate(HttpExchange exchange) throws IOException {
+        if (new String(exchange.getRequestBody().readAllBytes(), UTF_8).contains("refresh_token=" + identityToken)) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"access_token\": \"granted\"}".getBytes(UTF_8));
+        } else {
+            exchange.getResponseHeaders()
+                    .add("WWW-Authenticate", "Bearer realm=\"https://" + host() + "/v2/token\",service=\"mock\"");
+            exchange.sendResponseHeaders(401, -1);
         }
     }
 

@@ -170,6 +170,25 @@ class ImagePullsTest {
         refused(withSecret(task(3, image), Map.of("value", unencoded)), "secret login has a malformed auth");
     }
 
+    /** The first is what {@code az acr login} leaves: a user of zeros without a password. */
+    @ParameterizedTest
+    @CsvSource({"MDAwMDAwMDAtMDAwMC0wMDAwLTAwMDAtMDAwMDAwMDAwMDAwOg==", "''"})
+    void takesTheIdentityTokenOfADockerConfiguration(String auth) throws IOException {
+        String digest = layout().with(file("f", "")).tagged("image");
+        try (FaultyRegistry azure = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
+            azure.identityToken = "refresh-me";
+            configure(List.of("*"), Map.of(), List.of(azure.host()), Duration.ofMinutes(2), 1 << 30);
+            String config =
+                    "{\"auths\":{\"%s\":{\"auth\":\"%s\",\"identitytoken\":\"%%s\"}}}".formatted(azure.host(), auth);
+            String image = azure.host() + "/x@" + digest;
+
+            refused(withSecret(task(1, image), Map.of("value", config.formatted("expired"))), azure.host());
+            assertThat(pulled(withSecret(task(2, image), Map.of("value", config.formatted("refresh-me"))))
+                            .directory())
+                    .isDirectory();
+        }
+    }
+
     /** Plays the servers, which decide on the first digest that is reported. */
     private void awaitReady(DesiredTask.Builder... tasks) {
         await().atMost(Duration.ofMinutes(3))
