@@ -91,7 +91,7 @@ spec:
                     fpga: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     qpu: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 command: {x-kubernetes-preserve-unknown-fields: true, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], items: {type: string}}
-                env: {description: "Environment variables, stored sorted by name: at most 1,024, with 262,144 characters in total. The prefix `SURESTATE_` is reserved. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                env: {description: "Environment variables, stored sorted by name: at most 1,024, with 262,144 characters in total. The prefix `SURESTATE_` is reserved. Default: none.", type: object, additionalProperties: {type: string}}
                 workingDir: {description: "Working directory, an absolute path. Default: `submitDir`, else an empty directory of the task's own.", type: string}
                 working_dir: {description: "This is another spelling of workingDir.", type: string}
                 topology:
@@ -187,7 +187,7 @@ spec:
                       name: {description: "A DNS label, unique in the group. Required.", type: string}
                       image: {description: "As the group's `image`. Default: the group's.", type: string}
                       command: {description: "As the group's `command`. Required without `imageEntrypoint`.", type: array, items: {type: string}}
-                      env: {description: "As the group's `env`, which it does not get. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                      env: {description: "As the group's `env`, which it does not get. Default: none.", type: object, additionalProperties: {type: string}}
                       workingDir: {description: "As the group's `workingDir`. Default: the task's own directory.", type: string}
                       working_dir: {description: "This is another spelling of workingDir.", type: string}
                       imageEntrypoint: {description: "As the group's `imageEntrypoint`. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
@@ -224,7 +224,7 @@ spec:
                       name: {type: string}
                       image: {type: string}
                       command: {type: array, items: {type: string}}
-                      env: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                      env: {type: object, additionalProperties: {type: string}}
                       workingDir: {type: string}
                       working_dir: {type: string}
                       imageEntrypoint: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
@@ -372,7 +372,7 @@ spec:
                           cpuBurst: {description: "A task with a fraction of a core may use all of that core while other tasks leave it idle. Default: false, and the fraction is its limit.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                           cpu_burst: {description: "This is another spelling of cpuBurst.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       command: {description: "Program and arguments, run without a shell: 1 to 1,024 strings, at most 131,072 characters in total. Required.", type: array, items: {type: string}}
-                      env: {description: "Environment variables, stored sorted by name: at most 1,024, with 262,144 characters in total. The prefix `SURESTATE_` is reserved. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                      env: {description: "Environment variables, stored sorted by name: at most 1,024, with 262,144 characters in total. The prefix `SURESTATE_` is reserved. Default: none.", type: object, additionalProperties: {type: string}}
                       workingDir: {description: "Working directory, an absolute path. Default: `submitDir`, else an empty directory of the task's own.", type: string}
                       working_dir: {description: "This is another spelling of workingDir.", type: string}
                       topology:
@@ -451,7 +451,7 @@ spec:
                             name: {description: "A DNS label, unique in the group. Required.", type: string}
                             image: {description: "As the group's `image`. Default: the group's.", type: string}
                             command: {description: "As the group's `command`. Required without `imageEntrypoint`.", type: array, items: {type: string}}
-                            env: {description: "As the group's `env`, which it does not get. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                            env: {description: "As the group's `env`, which it does not get. Default: none.", type: object, additionalProperties: {type: string}}
                             workingDir: {description: "As the group's `workingDir`. Default: the task's own directory.", type: string}
                             working_dir: {description: "This is another spelling of workingDir.", type: string}
                             imageEntrypoint: {description: "As the group's `imageEntrypoint`. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
@@ -488,7 +488,7 @@ spec:
                             name: {type: string}
                             image: {type: string}
                             command: {type: array, items: {type: string}}
-                            env: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                            env: {type: object, additionalProperties: {type: string}}
                             workingDir: {type: string}
                             working_dir: {type: string}
                             imageEntrypoint: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
@@ -605,7 +605,7 @@ spec:
                 onLeaseEnd: {description: "What happens to tasks when their node's lease expires. Default: `STOP` for jobs with checkpoints, `savesState`, elastic groups or spares, else `KEEP`. Values: STOP, KEEP.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
                 on_lease_end: {description: "This is another spelling of onLeaseEnd.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
                 movable: {description: "Migrate the gang when one of its devices is quarantined, or one of its nodes is too hot or near its power limit. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
-                labels: {description: "Up to 64 labels. A key has up to 253 letters, digits and `._/-`, a value up to 253 characters. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                labels: {description: "Up to 64 labels. A key has up to 253 letters, digits and `._/-`, a value up to 253 characters. Default: none.", type: object, additionalProperties: {type: string}}
                 timeLimit: {description: "How long each attempt may hold its resources, 1s to 3650d; then the job fails. Default: no limit.", type: string}
                 time_limit: {description: "This is another spelling of timeLimit.", type: string}
                 notBefore: {description: "Earliest start, in RFC 3339. Default: none.", type: string}
@@ -637,7 +637,7 @@ spec:
                     max_running: {description: "This is another spelling of maxRunning.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     succeedOnAny: {description: "The array succeeds if any element does, once all have ended. After the first success, elements that fail are not retried. Default: false, all elements must succeed.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     succeed_on_any: {description: "This is another spelling of succeedOnAny.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
-                annotations: {description: "Up to 64 notes for people and tools, with keys as for labels and 16,384 characters in total. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                annotations: {description: "Up to 64 notes for people and tools, with keys as for labels and 16,384 characters in total. Default: none.", type: object, additionalProperties: {type: string}}
                 held: {description: "Do not start the job until it is released. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 timeLimitSignal:
                   description: "Signal that warns the tasks of `timeLimit`. Default: none."

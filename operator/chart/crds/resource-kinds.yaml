@@ -497,7 +497,7 @@ spec:
                   pattern: '^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$'
                   x-kubernetes-validations:
                     - {rule: self == oldSelf, message: cannot be changed}
-                domain: {description: "Topology domains, such as {rack: r7}; at most 16.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                domain: {description: "Topology domains, such as {rack: r7}; at most 16.", type: object, additionalProperties: {type: string}}
                 nodeSelector: {description: "As the nodeSelector of a task group.", type: array, items: {type: string}}
                 node_selector: {description: "This is another spelling of nodeSelector.", type: array, items: {type: string}}
                 limit: {description: "Required.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
@@ -559,7 +559,7 @@ spec:
                   pattern: '^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$'
                   x-kubernetes-validations:
                     - {rule: self == oldSelf, message: cannot be changed}
-                domain: {description: "Topology domains, such as {rack: r7}; at most 16.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                domain: {description: "Topology domains, such as {rack: r7}; at most 16.", type: object, additionalProperties: {type: string}}
                 nodeSelector: {description: "As the nodeSelector of a task group.", type: array, items: {type: string}}
                 node_selector: {description: "This is another spelling of nodeSelector.", type: array, items: {type: string}}
                 type: {description: "Required. Values: MEMORY, STORAGE.", type: string, pattern: '(?i)^(MEMORY|STORAGE)$'}
@@ -642,7 +642,7 @@ spec:
                     gpu_model: {description: "This is another spelling of gpuModel.", type: string}
                     gpuMemory: {description: "Of each GPU. Default: unknown.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                     gpu_memory: {description: "This is another spelling of gpuMemory.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
-                    labels: {description: "At most 64. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                    labels: {description: "At most 64. Default: none.", type: object, additionalProperties: {type: string}}
                     domains:
                       description: "The position that all its nodes have in the topology, outermost first; at most 16 levels. Default: unknown."
                       type: array
@@ -722,7 +722,7 @@ spec:
                 local: {description: "It is this cluster. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 addresses: {description: "The client addresses of a peer's servers, at most 5. Required for a peer.", type: array, items: {type: string}}
                 authority: {description: "PEM with the certificate authorities of a peer's servers. Required if this cluster has TLS. Default: no TLS.", type: string}
-                tenants: {description: "The tenants of a peer that may run jobs here, each with the tenant here whose quota and accounts they get. Default: none.", type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}}
+                tenants: {description: "The tenants of a peer that may run jobs here, each with the tenant here whose quota and accounts they get. Default: none.", type: object, additionalProperties: {type: string}}
                 price: {description: "What it costs relative to the other regions, 0.001 to 1000. Default: 1.", type: string}
                 bandwidth: {description: "Of its link to the other regions. Default: 10Gbps.", type: string}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

@@ -59,6 +59,9 @@ class SchemasIT {
             Job     | command: {a: b}                              | spec.command
             Job     | count: many                                  | spec.count
             Job     | held: 7                                      | spec.held
+            Job     | env: {PYTHON: 3.10}                          | spec.env.PYTHON
+            Job     | groups: [{env: {DEBUG: yes}}]                | spec.groups[0].env.DEBUG
+            Job     | labels: {run: 010}                           | spec.labels.run
             Job     | labels: 3                                    | spec.labels
             Job     | resources: {devices: [{kind: GUP}]}          | spec.resources.devices[0].kind
             Tenant  | wieght: 3                                    | unknown field "spec.wieght"
@@ -73,7 +76,7 @@ class SchemasIT {
     @CsvSource(delimiter = '|', textBlock = """
             Job    | command: echo a, resources: {cpu: 0.5, memory: 1073741824, gpus: 1}, network: host
             Job    | command: [echo], resources: {cpu: 500m, memory: auto}, network: {isolate: true}, count: "2"
-            Job    | command: [echo], time_limit: unlimited, held: "Yes", env: {A: 1, B: true, C: c, D: 0.5}, priority: "-1"
+            Job    | command: [echo], time_limit: unlimited, held: "Yes", env: {A: "010", B: "true", C: c, D: "3.10"}, priority: "-1"
             Job    | groups: [{name: a, command: [echo], node_selector: [a=b], resources: {devices: [{kind: gpu, count: 1.0}]}}]
             Job    | command: [echo], networkPolicy: {isolate: true}, uid: x, status: {phase: RUNNING}, tasks: [{}], pendingReason: a
             Tenant | weight: "3", limits: {max_pending_jobs: Unlimited}, revision: 7

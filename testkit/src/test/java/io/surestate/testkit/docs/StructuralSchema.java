@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Writes the keys of a manifest as a schema for Kubernetes, in YAML. The schema must admit whatever the manifest's reader takes. It cannot
+ * Writes the keys of a manifest as a schema for Kubernetes, in YAML. The schema must admit whatever the manifest's reader takes, except
+ * numbers and booleans in place of text, since Kubernetes would turn {@code 3.10} into {@code 3.1}. It cannot
  * name two types for a value, so such a value has none, and bounds that nothing meets exclude the other types. Not thread-safe.
  */
 final class StructuralSchema {
@@ -80,9 +81,7 @@ final class StructuralSchema {
     private static String leaf(AcceptedKey key) {
         MessageSchema.Entry entry = key.entry().orElseThrow();
         if (entry.isMap()) {
-            boolean text = entry.mapValue().getJavaType() == JavaType.STRING;
-            String value = text ? ANY + ", " + SCALAR : scalar(entry.mapValue(), false);
-            return "type: object, additionalProperties: {" + value + "}";
+            return "type: object, additionalProperties: {" + scalar(entry.mapValue(), false) + "}";
         }
         String one = entry.options().getUnit() == Unit.UNIT_UNSPECIFIED
                 ? scalar(entry.field(), key.alsoText())
