@@ -62,7 +62,7 @@ public final class ConfigKeys {
         return switch (name) {
             case "int", "long" -> "integer";
             case "path" -> "string";
-            default -> name;
+            default -> ((Class<?>) type).isEnum() ? "string" : name;
         };
     }
 }

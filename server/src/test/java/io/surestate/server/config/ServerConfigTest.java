@@ -7,6 +7,7 @@ import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.webhook.WebhookFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,19 @@ public class ServerConfigTest {
         assertThat(config.leaseMargin()).isEqualTo(Duration.ofSeconds(3));
         assertThat(config.heartbeat()).isEqualTo(Duration.ofMillis(500));
         assertThat(config.snapshotEveryEntries()).isEqualTo(500);
+    }
+
+    @Test
+    void aChatServiceNeedsAKnownFormat() throws IOException {
+        String chat = WHOLE + "webhooks: {chat: {'https://chat.example.org/bot': %s}}";
+
+        assertThat(read(chat.formatted("FEISHU")).webhooks().chat())
+                .containsEntry("https://chat.example.org/bot", WebhookFormat.FEISHU);
+        for (String bad : List.of("ICQ", "null")) {
+            assertThatThrownBy(() -> read(chat.formatted(bad)))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("webhooks.chat");
+        }
     }
 
     @Test

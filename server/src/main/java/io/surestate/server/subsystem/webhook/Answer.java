@@ -10,13 +10,22 @@ import java.util.OptionalLong;
  *
  * @param status 0 = nothing
  * @param retryAfter the value of that header; empty = none
+ * @param refusal what the body has in place of a confirmation; empty = nothing
  */
-record Answer(int status, String retryAfter) {
+record Answer(int status, String retryAfter, String refusal) {
     static final Answer NONE = new Answer(0, "");
     static final Answer DELIVERED = new Answer(200, "");
 
+    Answer(int status, String retryAfter) {
+        this(status, retryAfter, "");
+    }
+
+    String describe() {
+        return "HTTP " + status + (refusal.isEmpty() ? "" : ", " + refusal + " in the body (see webhooks.chat)");
+    }
+
     boolean isDelivered() {
-        return status / 100 == 2;
+        return status / 100 == 2 && refusal.isEmpty();
     }
 
     boolean isRetryable() {

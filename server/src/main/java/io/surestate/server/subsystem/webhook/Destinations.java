@@ -25,7 +25,7 @@ public record Destinations(WebhookConfig webhooks, Optional<MailConfig> mail) {
                     : "one address, in a domain that the servers' mail.allowDomains covers";
         }
         return "a URL that the servers' webhooks.allow covers"
-                + (webhooks.allow().isEmpty() ? "; it is empty" : "");
+                + (webhooks.equals(WebhookConfig.NONE) ? "; it is empty" : "");
     }
 
     /** The receiver's name in logs, and for the limit on calls in flight. */
@@ -36,6 +36,6 @@ public record Destinations(WebhookConfig webhooks, Optional<MailConfig> mail) {
     String body(String cluster, URI url, WebhookDelivery delivery) {
         return isMail(url.toString())
                 ? Mail.message(mail.orElseThrow(), cluster, url, delivery)
-                : Payload.of(cluster, delivery);
+                : webhooks.format(url).body(cluster, delivery);
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.webhook;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.SlurmMail;
+import io.surestate.api.access.Portals;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Notification;
@@ -40,7 +41,13 @@ record NotifyAdmission(Destinations destinations) {
     }
 
     private static String withRecipient(String url, Job job) {
-        return url.equals(MailConfig.SCHEME) ? url + JobClasses.user(job).replaceFirst("^oidc:", "") : url;
+        return url.equals(MailConfig.SCHEME) ? url + person(JobClasses.user(job)) : url;
+    }
+
+    /** Leaves out what tells where a principal comes from, which is a portal or the prefix of an OIDC issuer. */
+    private static String person(String principal) {
+        String atPortal = Portals.person(principal);
+        return atPortal.isEmpty() ? principal.substring(principal.indexOf(':') + 1) : atPortal;
     }
 
     /** A script runs also where its mail cannot be sent, so such recipients are left out. */

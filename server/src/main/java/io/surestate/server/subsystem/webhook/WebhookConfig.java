@@ -3,39 +3,65 @@ package io.surestate.server.subsystem.webhook;
 import io.surestate.api.Names;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The section {@code webhooks} of a server's configuration.
  *
  * @param allow URLs at or below which jobs may name a webhook, such as {@code https://hooks.example.org/services}; the
- *     same on all servers. Default: none, so no webhooks.
+ *     same on all servers. Default: none.
+ * @param chat Further such URLs, those of chat services, each with its format: {@code TEXT}, {@code DINGTALK}, {@code WECOM} or
+ *     {@code FEISHU}. The longest that covers a webhook counts. Default: none, so each webhook gets the whole {@code EVENT}.
  */
-public record WebhookConfig(List<String> allow) {
-    public static final WebhookConfig NONE = new WebhookConfig(null);
+public record WebhookConfig(List<String> allow, Map<String, WebhookFormat> chat) {
+    public static final WebhookConfig NONE = new WebhookConfig(null, null);
 
     private static final int URL_CHARS_MAX = 1_024;
 
     /** What a receiver might resolve to a path outside the allowed one. */
     private static final Pattern AMBIGUOUS_PATH = Pattern.compile("(?i)(^|/)\\.\\.?([/;]|$)|%2e|%2f|%5c|%25");
 
-    public WebhookConfig(@Nullable List<String> allow) {
+    public WebhookConfig(@Nullable List<String> allow, @Nullable Map<String, WebhookFormat> chat) {
         this.allow = allow == null ? List.of() : List.copyOf(allow);
-        for (String entry : this.allow) {
-            if (parse(entry).filter(url -> url.getRawQuery() == null).isEmpty()) {
-                throw new IllegalArgumentException(
-                        Names.message("webhooks.allow", entry, "an http or https URL without credentials and query"));
-            }
+        if (chat != null && chat.values().stream().anyMatch(Objects::isNull)) {
+            throw new IllegalArgumentException(
+                    "webhooks.chat: a URL without a format (expected: TEXT, DINGTALK, WECOM or FEISHU)");
         }
+        this.chat = chat == null ? Map.of() : Map.copyOf(chat);
+        this.allow.forEach(entry -> check("webhooks.allow", entry));
+        this.chat.keySet().forEach(entry -> check("webhooks.chat", entry));
+    }
+
+    private static void check(String key, String entry) {
+        if (parse(entry).filter(url -> url.getRawQuery() == null).isEmpty()) {
+            throw new IllegalArgumentException(
+                    Names.message(key, entry, "an http or https URL without credentials and query"));
+        }
+    }
+
+    WebhookFormat format(URI url) {
+        return chat.entrySet().stream()
+                .filter(entry -> covers(URI.create(entry.getKey()), url))
+                .max(Comparator.comparingInt(
+                        entry -> URI.create(entry.getKey()).getRawPath().length()))
+                .map(Map.Entry::getValue)
+                .orElse(WebhookFormat.EVENT);
     }
 
     /** The URL, if it is well-formed and allowed. */
     Optional<URI> allowed(String text) {
-        return parse(text).filter(url -> allow.stream().map(URI::create).anyMatch(entry -> covers(entry, url)));
+        return parse(text)
+                .filter(url -> Stream.concat(allow.stream(), chat.keySet().stream())
+                        .map(URI::create)
+                        .anyMatch(entry -> covers(entry, url)));
     }
 
     private static boolean covers(URI entry, URI url) {

@@ -13,6 +13,7 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,6 +31,9 @@ import java.util.function.Supplier;
 public final class WebhookSubsystem implements Subsystem {
     private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
     private static final int MAIL_THREADS = 4;
+
+    /** The rest of a response is read and dropped. */
+    private static final int REPLY_BYTES_MAX = 8 << 10;
 
     private final Destinations destinations;
     private final WebhookController controller;
@@ -55,7 +59,14 @@ public final class WebhookSubsystem implements Subsystem {
                 (url, body) -> Destinations.isMail(url.toString())
                         ? CompletableFuture.supplyAsync(
                                 () -> Mail.send(destinations.mail().orElseThrow(), url, body), mailer)
-                        : CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
+                        : CompletableFuture.completedFuture(url)
+                                .thenComposeAsync(
+                                        to -> post(
+                                                http.get(),
+                                                to,
+                                                destinations.webhooks().format(to),
+                                                body),
+                                        starter),
                 result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
                 new SplittableRandom());
     }
@@ -76,17 +87,19 @@ public final class WebhookSubsystem implements Subsystem {
         return answered;
     }
 
-    private CompletableFuture<Answer> post(URI url, String body) {
-        CompletableFuture<HttpResponse<Void>> call = http.get()
-                .sendAsync(
-                        HttpRequest.newBuilder(url)
-                                .header("Content-Type", "application/json")
-                                .POST(HttpRequest.BodyPublishers.ofString(body))
-                                .build(),
-                        HttpResponse.BodyHandlers.discarding());
-        return call.thenApply(response -> new Answer(
+    static CompletableFuture<Answer> post(HttpClient http, URI url, WebhookFormat format, String body) {
+        ByteArrayOutputStream reply = new ByteArrayOutputStream();
+        CompletableFuture<HttpResponse<Void>> call = http.sendAsync(
+                HttpRequest.newBuilder(url)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(
+                        bytes -> reply.write(bytes, 0, Math.min(bytes.length, REPLY_BYTES_MAX - reply.size())))));
+        return call.thenApply(response -> format.answer(
                         response.statusCode(),
-                        response.headers().firstValue("Retry-After").orElse("")))
+                        response.headers().firstValue("Retry-After").orElse(""),
+                        reply.toByteArray()))
                 .orTimeout(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> call.cancel(true));
     }

@@ -47,6 +47,20 @@ class MailTest {
                 .containsExactly("mailto:bob@example.org", "mailto:cy+x@LAB.example");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ada", "oidc:ada", "campus:ada@example.org", "portal:hub:ada", "portal:oidc:hub:ada"})
+    void theUserIsThePersonInThePrincipal(String principal) {
+        Job.Builder job = Job.newBuilder().setPrincipal(principal);
+        job.getSpecBuilder().addNotifyBuilder().setUrl("mailto:");
+
+        assertThat(new NotifyAdmission(new Destinations(WebhookConfig.NONE, Optional.of(CONFIG)))
+                        .admit(job.build())
+                        .getSpec()
+                        .getNotify(0)
+                        .getUrl())
+                .isEqualTo("mailto:ada@example.org");
+    }
+
     @Test
     void aScriptRunsWhereNoMailIsSent() {
         assertThat(admitted(Optional.empty(), "bob")).isEmpty();

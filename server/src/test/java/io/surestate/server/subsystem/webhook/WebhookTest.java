@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WebhookTest {
     private static final String URL = "https://hooks.example.org/team/a";
 
-    private final WebhookConfig config = new WebhookConfig(List.of("https://hooks.example.org/team"));
+    private final WebhookConfig config = new WebhookConfig(List.of("https://hooks.example.org/team"), null);
     private final List<String> bodies = new ArrayList<>();
     private final List<String> results = new ArrayList<>();
     private final SortedMap<String, WebhookDelivery> stored = new TreeMap<>();
@@ -131,6 +131,17 @@ class WebhookTest {
         }
         assertThat(bodies).hasSize(2 + WebhookController.ATTEMPTS_MAX);
         assertThat(results).containsExactly("failed", "failed", "failed");
+    }
+
+    @Test
+    void aRefusalInTheBodyFailsTheCall() {
+        receiver = () -> new Answer(200, "", "code 310000");
+        controller.begin(1);
+        store(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        pass(600);
+
+        assertThat(bodies).hasSize(1);
+        assertThat(results).containsExactly("failed");
     }
 
     @Test

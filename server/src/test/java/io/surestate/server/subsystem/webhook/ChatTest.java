@@ -1,0 +1,106 @@
+package io.surestate.server.subsystem.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.surestate.api.v1.WebhookDelivery;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Posts to a mock of the chat services on loopback. */
+class ChatTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final WebhookDelivery FAILED = WebhookDelivery.newBuilder()
+            .setTenant("t")
+            .setJob("j")
+            .setEvent("FAILED")
+            .build();
+
+    private HttpServer service;
+    private volatile String reply = "";
+    private volatile String received = "";
+
+    @BeforeEach
+    void start() throws IOException {
+        service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.createContext("/", call -> {
+            try (call) {
+                received = new String(call.getRequestBody().readAllBytes(), UTF_8);
+                call.sendResponseHeaders(200, 0);
+                call.getResponseBody().write(reply.getBytes(UTF_8));
+            }
+        });
+        service.start();
+    }
+
+    @AfterEach
+    void stop() {
+        service.stop(0);
+    }
+
+    private Answer post(WebhookFormat format) {
+        String origin = "http://127.0.0.1:" + service.getAddress().getPort();
+        WebhookConfig config = new WebhookConfig(null, Map.of(origin, WebhookFormat.EVENT, origin + "/send", format));
+        URI url = config.allowed(origin + "/send?key=secret").orElseThrow();
+        String body = new Destinations(config, Optional.empty()).body("lab", url, FAILED);
+        return WebhookSubsystem.post(HTTP, url, config.format(url), body).join();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TEXT     | {"text":"Job t/j failed"}
+            DINGTALK | {"msgtype":"text","text":{"content":"Job t/j failed"}}
+            WECOM    | {"msgtype":"text","text":{"content":"Job t/j failed"}}
+            FEISHU   | {"msg_type":"text","content":{"text":"Job t/j failed"}}
+            """)
+    void eachServiceGetsOnlyItsOwnMembers(WebhookFormat format, String expected) {
+        post(format);
+
+        assertThat(received).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TEXT     | ok                                          | delivered
+            EVENT    | ''                                          | delivered
+            EVENT    | {"code":200,"msg":"ok"}                     | delivered
+            EVENT    | {"errcode":40008,"errmsg":"secret"}         | failed
+            EVENT    | {"code":19002,"msg":"msg_type need"}        | failed
+            DINGTALK | {"errcode":0,"errmsg":"ok"}                 | delivered
+            DINGTALK | {"errcode":310000,"errmsg":"secret"}        | failed
+            DINGTALK | {"errcode":130101,"errmsg":"send too fast"} | paused
+            WECOM    | {"errcode":45009}                           | paused
+            WECOM    | <html>Sign in to the proxy</html>           | failed
+            WECOM    | {"errcode":"secret"}                        | failed
+            FEISHU   | {"code":0,"msg":"success"}                  | delivered
+            FEISHU   | {"StatusCode":0}                            | delivered
+            FEISHU   | {"code":19024,"msg":"Key Words Not Found"}  | failed
+            FEISHU   | {"code":11232}                              | paused
+            """)
+    void theBodyDecidesBesideTheStatus200(WebhookFormat format, String body, String expected) {
+        reply = body;
+        Answer answer = post(format);
+
+        assertThat(answer.isDelivered() ? "delivered" : answer.isRetryable() ? "paused" : "failed")
+                .isEqualTo(expected);
+        assertThat(answer.describe()).doesNotContain("secret");
+    }
+
+    @Test
+    void aLongPageIsNoRefusal() {
+        reply = "x".repeat(1 << 20);
+
+        assertThat(post(WebhookFormat.EVENT).isDelivered()).isTrue();
+    }
+}
