@@ -254,7 +254,7 @@ public final class DiskCache {
             }
         }
         for (Path home : entries(policy.names())) {
-            var _ = discard(String.valueOf(home.getFileName()), any -> !isTorn(home));
+            var _ = discard(String.valueOf(home.getFileName()), name -> !isTorn(home) || isNeeded.test(name));
         }
     }
 

@@ -177,10 +177,10 @@ public final class DataSetCache {
     private Optional<Path> complete(String name) throws IOException {
         Optional<Path> home = disk.find(name);
         if (home.isPresent()
-                && !(new Program("find", FIND_BOUNDS)
-                                        .run(List.of(home.get() + "/data", "-type", "f", "-printf", "file", "-quit"))
-                                instanceof Program.Output found
-                        && !found.text().isEmpty())) {
+                && new Program("find", FIND_BOUNDS)
+                                .run(List.of(home.get() + "/data", "-type", "f", "-printf", "file", "-quit"))
+                        instanceof Program.Output found
+                && found.text().isEmpty()) {
             disk.discard(name, any -> false);
             return Optional.empty();
         }

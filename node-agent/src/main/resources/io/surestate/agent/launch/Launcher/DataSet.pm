@@ -19,7 +19,7 @@ use Sandbox;
 use Syscalls qw(number_of open_path path_of);
 
 use constant { BLOCK => 4096, BUFFER => 1 << 20, PART => 16 << 20, SMALL_HOLES => 64 << 10, SHOWN_BYTES => 100 };
-use constant { SENDFILE => number_of('sendfile'), SETRESUID => number_of('setresuid'), UTIMENSAT => number_of('utimensat') };
+use constant { map { uc($_) => number_of($_) } qw(linkat mknodat sendfile setresuid setxattr statfs utimensat) };
 
 # A file can claim nearly any size, and the agent adds sizes up.
 use constant SIZE_MAX => 1 << 56;
@@ -144,7 +144,7 @@ sub write_at {
 # Copies a part of a file within the kernel. Returns how far it has come, which is less if the file system cannot do that.
 sub send_part {
     my ($from, $to, $offset, $end) = @_;
-    !$offset or sysseek $to, $offset, SEEK_SET or die "$!\n";
+    sysseek $to, $offset, SEEK_SET or die "$!\n";
     my $position = pack 'q', $offset;
     while ($offset < $end) {
         my $count = syscall SENDFILE, fileno $to, fileno $from, $position, min(PART, $end - $offset);
@@ -210,15 +210,10 @@ sub copy {
         my $place = path_of($into) . "/$name";
         claim(overhead($entry), 1);
         advance(overhead($entry));
-        if ($kind eq 'file') {
-            copy_file($entry, $place);
-        } elsif ($kind eq 'hard') {
-            as_agent(sub { syscall(number_of('linkat'), fileno $directories[1], "$target", fileno $into, "$name", 0) == 0 });
-        } elsif ($kind eq 'link') {
-            as_agent(sub { symlink $target, $place });
-        } elsif ($kind eq 'special') {
-            as_agent(sub { syscall(number_of('mknodat'), fileno $into, "$name", S_IFMT($entry->{status}{mode}) | oct 444, 0) == 0 });
-        }
+        copy_file($entry, $place) if $kind eq 'file';
+        as_agent(sub { symlink $target, $place }) if $kind eq 'link';
+        as_agent(sub { syscall(LINKAT, fileno $directories[1], "$target", fileno $into, "$name", 0) == 0 }) if $kind eq 'hard';
+        as_agent(sub { syscall(MKNODAT, fileno $into, "$name", S_IFMT($entry->{status}{mode}) | oct 444, 0) == 0 }) if $kind eq 'special';
         print {$stamps} stamp($entry) or die "$!\n";
         if ($inside) {
             push @directories, as_agent(sub { mkdir $place, 0700 and open_path($place, O_RDONLY | O_DIRECTORY) });
@@ -236,7 +231,7 @@ sub is_in_user_space {
     my ($entry) = @_;
     return $is_fuse{ $entry->{status}{device} } //= do {
         my $buffer = "\0" x 120;
-        syscall(number_of('statfs'), path_of($entry->{parent}), $buffer) == 0 && unpack('q', $buffer) == FUSE_SUPER_MAGIC;
+        syscall(STATFS, path_of($entry->{parent}), $buffer) == 0 && unpack('q', $buffer) == FUSE_SUPER_MAGIC;
     };
 }
 
@@ -261,7 +256,7 @@ sub admit {
     my ($home) = @_;
     my %tag = (owner => 1, user => 2, group => 4, mask => 16, others => 32);
     my $list = pack 'L (S S L)*', 2, $tag{owner}, 7, 0, $tag{user}, 1, $account, $tag{group}, 0, 0, $tag{mask}, 1, 0, $tag{others}, 0, 0;
-    eval { as_agent(sub { syscall(number_of('setxattr'), path_of($home), my $name = 'system.posix_acl_access', $list, length $list, 0) == 0 }) }
+    eval { as_agent(sub { syscall(SETXATTR, path_of($home), my $name = 'system.posix_acl_access', $list, length $list, 0) == 0 }) }
         or die "cannot be opened to its account: $! (expected: storage.dataSetDir on a file system with POSIX access control lists)\n";
     return;
 }

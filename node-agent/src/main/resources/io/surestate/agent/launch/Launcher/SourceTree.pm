@@ -70,7 +70,7 @@ sub resolve {
     my ($found, $wanted) = (status($parent, $name), status($target, ''));
     "@$found{qw(device inode)}" eq "@$wanted{qw(device inode)}"
         or die "replaced, or among the mounts of another process (expected: a file of the node)\n";
-    S_ISDIR($found->{mode}) || S_ISREG($found->{mode}) or die "a special file (expected: a file or a directory)\n";
+    die "a special file (expected: a file or a directory)\n" if !S_ISDIR($found->{mode}) && !S_ISREG($found->{mode});
     return (parent => $parent, source => $name, real => $real, status => $found, height => 0);
 }
 
