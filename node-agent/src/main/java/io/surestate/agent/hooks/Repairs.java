@@ -112,8 +112,9 @@ public final class Repairs {
     }
 
     private void awaitRecord(UnaryOperator<Hook.Result> verdict) {
-        String key = call(RepairOrder.newBuilder().setId(id).build()).idempotencyKey();
-        running = Optional.of(host.submit(() -> verdict.apply(settings.hook().recorded(key, lock(), record))));
+        RepairOrder order = RepairOrder.newBuilder().setId(id).build();
+        running = Optional.of(host.submit(
+                () -> verdict.apply(settings.hook().recorded(call(order).idempotencyKey(), lock(), record))));
     }
 
     /** Takes note of what the servers order. After damage to the journal, the first order may have run already, so it fails. */
