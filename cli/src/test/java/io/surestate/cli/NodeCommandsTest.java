@@ -117,7 +117,8 @@ class NodeCommandsTest extends CommandFixture {
                 .isEqualTo(7_200_000);
         assertThat(run("node", "get", "node-a").out())
                 .contains("State:         READY,DRAINING")
-                .contains("Draining:      for 5s, by ann: kernel upgrade; deadline in 2m5s\n")
+                .contains(
+                        "Draining:      for 5s, by ann: kernel upgrade; deadline in 2m5s; until ssctl node undrain node-a\n")
                 .contains("Still here:    job train (tenant default), 2 allocations: no other place");
         cluster.replies.put(GetNodeRequest.class, draining(0));
         assertThat(run("node", "drain", "node-a", "--wait").out())

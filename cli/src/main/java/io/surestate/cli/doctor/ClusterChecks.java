@@ -128,15 +128,15 @@ final class ClusterChecks {
                 Finding.warning("nodes", "with quarantined devices", "ssctl node get NODE says why"),
                 status -> status.getQuarantinedCount() > 0);
         check.accept(
-                Finding.warning(
-                        "nodes", "cordoned", "ssctl node get NODE says why; ssctl node uncordon returns a node"),
+                Finding.warning("nodes", "cordoned", "ssctl node get NODE says why, and what returns it"),
                 status -> status.hasCordon() && !status.getCordon().getAutomatic());
         check.accept(
                 Finding.warning(
                         "nodes",
                         "unhealthy",
                         "ssctl node get NODE shows the failed hook and the repairs: docs/operate/nodes.md"),
-                status -> status.getCordon().getAutomatic());
+                status ->
+                        status.getCordon().getAutomatic() || status.getHealth().getFailuresCount() > 0);
         check.accept(
                 Finding.warning("nodes", "with conditions", "ssctl node get NODE says why"),
                 status -> status.getConditionsList().stream().anyMatch(condition -> !isCertificate(condition)));

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = "Continue a maintenance that is paused or has failed, or change the pace of one that runs.",
         footer = {
             "",
-            "The nodes of a failed batch that are still unhealthy run the repair hook again. An option that is left out keeps its value.",
+            "The nodes of a failed batch whose hook has failed, or that are still unhealthy, run it again. An option that is left out keeps its value.",
             "",
             "Examples:",
             "  ssctl maintenance resume driver-590",

@@ -3,9 +3,11 @@ package io.surestate.cli.node;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HookFailures;
 import io.surestate.api.Tees;
+import io.surestate.api.node.ClosureText;
+import io.surestate.api.node.Closures;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.AttestationVerdict;
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.DrainWait;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetNodeRequest;
@@ -13,7 +15,6 @@ import io.surestate.api.v1.GetNodeResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.Quarantine;
@@ -155,7 +156,7 @@ public final class NodeGet extends ClusterCommand {
                         "Condition:",
                         condition.getName() + ", " + ages.since(condition.getSinceMillis()) + " ago: "
                                 + domains.names().in(condition.getReason())));
-        cordon(table, node.getStatus(), ages);
+        closures(table, node, ages);
         health(table, node.getStatus().getHealth(), ages);
         if (node.getStatus().hasAttestation()) {
             attestation(table, node.getStatus().getAttestation(), ages);
@@ -228,16 +229,14 @@ public final class NodeGet extends ClusterCommand {
                 .pair("TCB:", verdict.getTcb());
     }
 
-    private static void cordon(Table table, NodeStatus status, Ages ages) {
-        if (status.hasCordon()) {
-            Cordon cordon = status.getCordon();
-            String deadline = ages.until(cordon.getDeadlineMillis());
+    private static void closures(Table table, Node node, Ages ages) {
+        for (Closure closure : Closures.of(node.getStatus())) {
+            String deadline = ages.until(closure.getDeadlineMillis());
             table.row(
-                    cordon.getDrain() ? "Draining:" : "Cordoned:",
-                    "for " + ages.since(cordon.getSinceMillis())
-                            + (cordon.getAutomatic() ? ", automatically" : ", by " + cordon.getPrincipal())
-                            + (cordon.getReason().isEmpty() ? "" : ": " + cordon.getReason())
-                            + (deadline.isEmpty() ? "" : "; deadline " + deadline));
+                    closure.getDrain() ? "Draining:" : "Cordoned:",
+                    "for " + ages.since(closure.getSinceMillis()) + ", " + ClosureText.origin(closure)
+                            + (deadline.isEmpty() ? "" : "; deadline " + deadline)
+                            + "; until " + ClosureText.end(closure, node.getStatus(), node.getName()));
         }
     }
 }

@@ -1,12 +1,13 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.node.ClosureText;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.command.CliContext;
 import io.surestate.command.cluster.CordonChange;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The nodes and domains that a command cordons, drains or opens. */
 final class NodeNames {
@@ -26,12 +29,39 @@ final class NodeNames {
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
+    @Option(
+            names = "--owner",
+            paramLabel = "OWNER",
+            description =
+                    "Change the closure of this program on the named nodes instead of your own. To open single nodes of a closed domain, give its path as ssctl get node shows it.")
+    private String owner = "";
+
     NodeSelection.Found find(CliContext context, Session session) {
         return selection.find(context, session);
     }
 
     /** Changes the nodes, and returns their names. */
     List<String> change(
+            CliContext context,
+            Session session,
+            NodeSelection.Found found,
+            CordonChange change,
+            Optional<CordonChange.Listener> listener) {
+        if (!found.members().isEmpty() && session.status().getMeta().getFeatureLevel() < FeatureLevels.CLOSURES) {
+            return changeSingleCordons(context, session, found, change, listener);
+        }
+        List<String> words = Stream.concat(found.named().stream(), selection.domainPaths(found).stream())
+                .toList();
+        List<String> names = Stream.concat(
+                        found.named().stream(), found.members().stream().map(Node::getName))
+                .distinct()
+                .toList();
+        change.ownedBy(owner).apply(session, words, names, mutation.requestId(), listener);
+        return names;
+    }
+
+    /** Below feature level 14 a node has one cordon, so the change of a domain must leave out those that are a node's own. */
+    private List<String> changeSingleCordons(
             CliContext context,
             Session session,
             NodeSelection.Found found,
@@ -92,19 +122,26 @@ final class NodeNames {
                 session,
                 found,
                 CordonChange.open(drain),
-                (node, status) ->
-                        result(status, drain) + EndedProbations.between(before.getOrDefault(node, status), status));
+                (node, status) -> result(
+                                found.members().isEmpty() ? node : "NODE",
+                                status,
+                                drain,
+                                !drain && owner.isEmpty() && found.named().contains(node))
+                        + EndedProbations.between(before.getOrDefault(node, status), status));
     }
 
-    static String result(NodeStatus status, boolean drain) {
-        Cordon kept = status.getCordon();
-        if (!kept.getMaintenance().isEmpty()) {
-            return "stays cordoned until maintenance " + kept.getMaintenance() + " returns it";
-        }
-        if (!kept.getAutomatic()) {
+    /** Says whether the node is open, or what else keeps it closed. An uncordon by name restarts its repairs. */
+    static String result(String node, NodeStatus status, boolean drain, boolean restartsRepairs) {
+        if (!status.hasCordon()) {
             return "is no longer " + (drain ? "drained" : "cordoned");
         }
-        return "stays cordoned until it is healthy (" + kept.getReason() + ")"
-                + (status.getHealth().getRepairsMax() > 0 ? "; its repairs start again" : "");
+        String reasons = ClosureText.reasons(status);
+        return "stays cordoned until " + ClosureText.ends(status, node)
+                + (reasons.isEmpty() ? "" : " (" + reasons + ")")
+                + (restartsRepairs
+                                && status.getCordon().getAutomatic()
+                                && status.getHealth().getRepairsMax() > 0
+                        ? "; its repairs start again"
+                        : "");
     }
 }

@@ -45,6 +45,10 @@ public final class NodeSelection {
         return Stream.concat(words.stream(), domains.typed().stream()).collect(Collectors.joining(","));
     }
 
+    List<String> domainPaths(Found found) {
+        return domains.paths(new DomainNames(found.cluster()));
+    }
+
     Found find(CliContext context, Session session) {
         if (words.isEmpty() && !domains.isGiven()) {
             throw CliException.usage("NODE: missing (expected: names of nodes, or --domain)");

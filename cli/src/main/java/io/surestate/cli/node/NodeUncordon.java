@@ -11,9 +11,9 @@ import picocli.CommandLine.Mixin;
 /** Marks cordoned nodes schedulable again ({@code ssctl node uncordon}). */
 @Command(
         description = {
-            "Mark cordoned nodes schedulable again.",
-            "This also ends the probations of a node's devices, and resets its count of repairs. A node whose health check still fails stays cordoned, and its"
-                    + " repair hook runs again."
+            "Remove your cordon from nodes, or that of a domain. A node that has other closures stays cordoned.",
+            "This also ends the probations of a node's devices. For a node that you name, it also clears a failed prolog or epilog and the"
+                    + " cordon that a maintenance has handed over, and starts the repairs for a failing check again."
         },
         footer = {"", "Example:", "  ssctl node uncordon node-17"})
 public final class NodeUncordon extends ClusterCommand {

@@ -10,7 +10,8 @@ import picocli.CommandLine.Mixin;
 
 /** Cancels the drain of nodes ({@code ssctl node undrain}). */
 @Command(
-        description = "Cancel the drain of nodes: remaining tasks stay and the nodes become schedulable.",
+        description =
+                "Remove your drain from nodes, or that of a domain. Remaining tasks stay, and a node that has other closures stays cordoned.",
         footer = {"", "Example:", "  ssctl node undrain node-17"})
 public final class NodeUndrain extends ClusterCommand {
 

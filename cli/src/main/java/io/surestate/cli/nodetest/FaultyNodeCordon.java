@@ -1,6 +1,7 @@
 package io.surestate.cli.nodetest;
 
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.CordonNodeRequest;
@@ -38,15 +39,18 @@ record FaultyNodeCordon(CliContext context, Session session) {
                 .filter(node -> node.getStatus().hasCordon())
                 .map(Node::getName)
                 .collect(Collectors.toSet());
+        // The closure of a domain, a check or a maintenance would end without the fault being mended.
+        Set<String> named = nodes.stream()
+                .filter(node -> Closures.requestedBy(node.getStatus(), "").isPresent())
+                .map(Node::getName)
+                .collect(Collectors.toSet());
         closed.stream()
-                .filter(before::contains)
+                .filter(named::contains)
                 .forEach(node -> context.err().println("ssctl: " + node + " keeps the cordon that it has"));
-        if (before.containsAll(closed)) {
-            return outcomes;
-        }
+        boolean closesMore = !before.containsAll(closed);
         closed.addAll(before);
         long most = NodeLimits.share(nodes.size(), drainPercent());
-        if (closed.size() > most) {
+        if (closesMore && closed.size() > most) {
             context.err()
                     .println("ssctl: no node was cordoned, since " + closed.size()
                             + " would then be and drainPercent allows " + most
@@ -54,7 +58,7 @@ record FaultyNodeCordon(CliContext context, Session session) {
             return outcomes;
         }
         return outcomes.stream()
-                .map(one -> one.result().isBad() && !before.contains(one.node()) ? cordon(one) : one)
+                .map(one -> one.result().isBad() && !named.contains(one.node()) ? cordon(one) : one)
                 .toList();
     }
 

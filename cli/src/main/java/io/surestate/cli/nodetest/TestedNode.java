@@ -1,6 +1,7 @@
 package io.surestate.cli.nodetest;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.CordonedNodes;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Device;
@@ -118,8 +119,7 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
                 .or(() -> privileges
                         .missingForCordon(name())
                         .map(missing -> "The node is cordoned, and a test there needs " + missing
-                                + ". To open it to all jobs, run ssctl node "
-                                + (status.getCordon().getDrain() ? "undrain " : "uncordon ") + name() + "."));
+                                + ". Other jobs wait until " + ClosureText.ends(status, name()) + "."));
         if (isCordoned() && closed.isPresent()) {
             return closed;
         }

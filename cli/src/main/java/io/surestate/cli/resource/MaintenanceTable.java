@@ -6,12 +6,15 @@ import io.surestate.api.v1.BatchPhase;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.MaintenanceStatus;
+import io.surestate.api.v1.UpdateState;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.Table;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** Formats rolling maintenances. Immutable. */
@@ -34,7 +37,7 @@ public record MaintenanceTable(Ages ages) {
         return table.toString();
     }
 
-    /** Returns the row of one maintenance, its batches, and the nodes that it has missed. */
+    /** Returns the row of one maintenance, its batches, and the nodes that have failed or were missed. */
     public String details(Maintenance maintenance) {
         Table table = new Table("BATCH", "NODES", "PHASE", "FOR", "MESSAGE");
         List<MaintenanceBatch> batches = maintenance.getStatus().getBatchesList();
@@ -60,7 +63,22 @@ public record MaintenanceTable(Ages ages) {
                 + (maintenance.getDeadlineMillis() == 0
                         ? ""
                         : "\nDeadline: " + utc(maintenance.getDeadlineMillis()) + "\n")
+                + failures(maintenance)
                 + missed(maintenance).map(text -> "\n" + text + "\n").orElse("");
+    }
+
+    /** Names the nodes whose hooks have failed, those with the same message together. */
+    private static String failures(Maintenance maintenance) {
+        Map<String, List<String>> byMessage = new TreeMap<>();
+        maintenance.getStatus().getBatchesList().stream()
+                .flatMap(batch -> batch.getUpdatesList().stream())
+                .filter(update -> update.getState() == UpdateState.UPDATE_STATE_FAILED)
+                .forEach(update -> byMessage
+                        .computeIfAbsent(update.getMessage(), first -> new ArrayList<>())
+                        .add(update.getNode()));
+        Table table = new Table("FAILED", "MESSAGE");
+        byMessage.forEach((message, nodes) -> table.row(HostRanges.of(nodes), message));
+        return byMessage.isEmpty() ? "" : "\n" + table;
     }
 
     private static long phaseStart(MaintenanceBatch batch) {

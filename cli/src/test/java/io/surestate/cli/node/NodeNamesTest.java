@@ -10,10 +10,12 @@ class NodeNamesTest {
     void anUncordonOfAnUnhealthyNodeSaysWhetherRepairsStartAgain() {
         NodeStatus.Builder status = NodeStatus.newBuilder();
         status.getCordonBuilder().setAutomatic(true).setReason("check a failed");
-        assertThat(NodeNames.result(status.build(), false))
+        assertThat(NodeNames.result("n1", status.build(), false, true))
                 .isEqualTo("stays cordoned until it is healthy (check a failed)");
         status.getHealthBuilder().setRepairsMax(1);
-        assertThat(NodeNames.result(status.build(), false)).endsWith("(check a failed); its repairs start again");
-        assertThat(NodeNames.result(status.clearCordon().build(), false)).isEqualTo("is no longer cordoned");
+        assertThat(NodeNames.result("n1", status.build(), false, true))
+                .endsWith("(check a failed); its repairs start again");
+        assertThat(NodeNames.result("n1", status.clearCordon().build(), false, true))
+                .isEqualTo("is no longer cordoned");
     }
 }

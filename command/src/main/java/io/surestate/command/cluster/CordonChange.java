@@ -1,6 +1,7 @@
 package io.surestate.command.cluster;
 
 import io.surestate.api.Words;
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.CordonNodesRequest;
@@ -21,19 +22,23 @@ import java.util.List;
 import java.util.Optional;
 
 /** Cordons, drains or opens nodes, all in one commit. */
-public record CordonChange(boolean closes, boolean drain, String reason, long deadlineMillis) {
-
+public record CordonChange(boolean closes, boolean drain, String reason, long deadlineMillis, String owner) {
     public static CordonChange cordon(String reason) {
-        return new CordonChange(true, false, reason, 0);
+        return new CordonChange(true, false, reason, 0, "");
     }
 
     public static CordonChange drain(String reason, long deadlineMillis) {
-        return new CordonChange(true, true, reason, deadlineMillis);
+        return new CordonChange(true, true, reason, deadlineMillis, "");
     }
 
     /** Returns the change that ends a drain, or else a cordon. */
     public static CordonChange open(boolean drained) {
-        return new CordonChange(false, drained, "", 0);
+        return new CordonChange(false, drained, "", 0, "");
+    }
+
+    /** Returns this change for the closure of a program or a domain. */
+    public CordonChange ownedBy(String other) {
+        return new CordonChange(closes, drain, reason, deadlineMillis, other);
     }
 
     /** Learns of each node that has accepted the change. */
@@ -47,12 +52,18 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
      * @param requestId is generated if it is empty
      */
     public void apply(Session session, List<String> nodes, String requestId, Optional<Listener> listener) {
+        apply(session, nodes, nodes, requestId, listener);
+    }
+
+    /** Does the same for words that name nodes or domains, and that stand for these nodes. */
+    public void apply(
+            Session session, List<String> words, List<String> nodes, String requestId, Optional<Listener> listener) {
         RequestHeader header = session.header(requestId);
-        if (nodes.size() <= 1) {
+        if (nodes.size() <= 1 && words.equals(nodes)) {
             nodes.forEach(node -> alone(session, node, header, listener));
             return;
         }
-        CordonNodesResponse reply = together(session, nodes, header);
+        CordonNodesResponse reply = together(session, words, header);
         listener.ifPresent(present -> report(session, nodes, reply, present));
         if (reply.hasFirstRefusal()) {
             ErrorDetail first = reply.getFirstRefusal();
@@ -69,6 +80,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                     UncordonNodesRequest.newBuilder()
                             .setHeader(header)
                             .addAllNodes(nodes)
+                            .setOwner(owner)
                             .setDrain(drain)
                             .build());
         }
@@ -78,6 +90,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                         .setHeader(header)
                         .addAllNodes(nodes)
                         .setReason(reason)
+                        .setOwner(owner)
                         .setDrain(drain)
                         .setDeadlineAfterMillis(deadlineMillis)
                         .build());
@@ -87,12 +100,14 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
     private void report(Session session, List<String> nodes, CordonNodesResponse reply, Listener listener) {
         for (String node : nodes) {
             status(session, node)
-                    .filter(status -> reply.getRefused() == 0
-                            || closes
-                                    == (status.hasCordon()
-                                            && !status.getCordon().getAutomatic()))
+                    .filter(status -> reply.getRefused() == 0 || closes == hasRequestedClosure(status))
                     .ifPresent(status -> listener.changed(node, status, reply.getRevision()));
         }
+    }
+
+    private static boolean hasRequestedClosure(NodeStatus status) {
+        return Closures.of(status).stream()
+                .anyMatch(closure -> closure.getKind() == Closures.kindOf(closure.getOwner()));
     }
 
     /** Returns the status of a node, or empty if it is unknown. */
@@ -119,6 +134,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                             .setHeader(header)
                             .setName(node)
                             .setReason(reason)
+                            .setOwner(owner)
                             .setDrain(drain)
                             .setDeadlineAfterMillis(deadlineMillis)
                             .build());
@@ -129,6 +145,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                     UncordonNodeRequest.newBuilder()
                             .setHeader(header)
                             .setName(node)
+                            .setOwner(owner)
                             .setDrain(drain)
                             .build());
             listener.ifPresent(present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));

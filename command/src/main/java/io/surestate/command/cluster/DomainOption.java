@@ -11,9 +11,8 @@ import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -80,23 +79,28 @@ public final class DomainOption {
     /** Returns the members for a caller that has all nodes of the cluster. */
     public List<Node> among(List<Node> all) {
         DomainNames known = new DomainNames(all);
-        Map<String, Node> members = new LinkedHashMap<>();
-        for (String domain : domains.stream().map(String::strip).distinct().toList()) {
-            known.problem("--domain", domain).ifPresent(problem -> {
-                throw CliException.refused("NOT_FOUND: " + problem);
-            });
-            known.nodes(domain).forEach(node -> members.put(node.getName(), node));
-        }
-        for (String neighbor : neighbors.stream()
+        return paths(known).stream()
+                .flatMap(path -> known.nodes(path).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the path of each domain once. */
+    public List<String> paths(DomainNames known) {
+        Stream<String> ofNeighbors = neighbors.stream()
                 .flatMap(list -> Values.hosts("--domain-of", list).stream())
-                .toList()) {
-            List<Node> beside = known.beside(neighbor.strip());
-            if (beside.isEmpty()) {
-                throw CliException.refused(
-                        "NOT_FOUND: " + Names.message("--domain-of", neighbor, "a node that is in a domain"));
-            }
-            beside.forEach(node -> members.put(node.getName(), node));
-        }
-        return List.copyOf(members.values());
+                .map(neighbor -> Optional.of(known.innermost(neighbor.strip()))
+                        .filter(path -> !path.isEmpty())
+                        .orElseThrow(() -> CliException.refused(
+                                "NOT_FOUND: " + Names.message("--domain-of", neighbor, "a node that is in a domain"))));
+        return Stream.concat(domains.stream().map(String::strip), ofNeighbors)
+                .map(domain -> {
+                    known.problem("--domain", domain).ifPresent(problem -> {
+                        throw CliException.refused("NOT_FOUND: " + problem);
+                    });
+                    return known.path(domain);
+                })
+                .distinct()
+                .toList();
     }
 }

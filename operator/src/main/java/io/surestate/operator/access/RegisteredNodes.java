@@ -1,6 +1,5 @@
 package io.surestate.operator.access;
 
-import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.NodeState;
@@ -10,18 +9,13 @@ import io.surestate.api.v1.PageRequest;
 import io.surestate.client.ClusterClient;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** Lists the nodes of a cluster. */
 public final class RegisteredNodes {
     private RegisteredNodes() {}
 
     /** What the operator needs to know of a node. */
-    public record RegisteredNode(boolean ready, int allocations, Optional<Cordon> cordon) {
-        public boolean draining() {
-            return cordon.filter(Cordon::getDrain).isPresent();
-        }
-    }
+    public record RegisteredNode(boolean ready, int allocations, NodeStatus status) {}
 
     /** All nodes by name, from a linearizable read. It throws rather than return a part. */
     public static Map<String, RegisteredNode> list(ClusterClient client) {
@@ -41,7 +35,7 @@ public final class RegisteredNodes {
                         new RegisteredNode(
                                 status.getState() == NodeState.NODE_STATE_READY,
                                 page.getUsages(i).getAllocations(),
-                                status.hasCordon() ? Optional.of(status.getCordon()) : Optional.empty()));
+                                status));
             }
             token = page.getPage().getNextPageToken();
         } while (!token.isEmpty());

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.UncordonNodeRequest;
@@ -28,10 +29,10 @@ record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
 
     void mirror(String name, Optional<Node> node, DrainRules rules) {
         if (rules.startDrain()) {
-            cordon(name, rules.drainReason(), true);
+            drain(name);
             LOG.info("Drain started in Surestate: node={}", name);
         } else if (rules.endDrain()) {
-            rules.replacedCordon().ifPresentOrElse(reason -> cordon(name, reason, false), () -> undrain(name));
+            undrain(name);
             LOG.info("Drain ended in Surestate: node={}", name);
         }
         if (node.isEmpty()) {
@@ -50,13 +51,14 @@ record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
         }
     }
 
-    private void cordon(String name, String reason, boolean drain) {
+    private void drain(String name) {
         client.call(
                 NodesGrpc.getCordonNodeMethod(),
                 CordonNodeRequest.newBuilder()
                         .setName(name)
-                        .setReason(reason)
-                        .setDrain(drain)
+                        .setOwner(Closures.KUBERNETES)
+                        .setReason("drained in Kubernetes")
+                        .setDrain(true)
                         .build(),
                 Connections.TIMEOUT);
     }
@@ -64,7 +66,11 @@ record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
     private void undrain(String name) {
         client.call(
                 NodesGrpc.getUncordonNodeMethod(),
-                UncordonNodeRequest.newBuilder().setName(name).setDrain(true).build(),
+                UncordonNodeRequest.newBuilder()
+                        .setName(name)
+                        .setOwner(Closures.KUBERNETES)
+                        .setDrain(true)
+                        .build(),
                 Connections.TIMEOUT);
     }
 

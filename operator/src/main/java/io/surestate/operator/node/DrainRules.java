@@ -1,8 +1,10 @@
 package io.surestate.operator.node;
 
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.node.Closures;
+import io.surestate.api.v1.Closure;
+import io.surestate.api.v1.ClosureKind;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.operator.access.RegisteredNodes.RegisteredNode;
-import io.surestate.operator.kube.Metadata;
 import java.util.Optional;
 
 /**
@@ -16,37 +18,20 @@ import java.util.Optional;
  */
 record DrainRules(
         boolean unschedulable, boolean cordonedByOperator, boolean leaving, Optional<RegisteredNode> registered) {
-    private static final String REASON = "drained in Kubernetes";
-    private static final String BEFORE = REASON + "; was cordoned: ";
 
     /** Whether to start a drain in Surestate. */
     boolean startDrain() {
-        return kubernetesDrains() && registered.filter(node -> !node.draining()).isPresent();
-    }
-
-    /** The reason of that drain. It carries that of a cordon which it replaces. */
-    String drainReason() {
-        return cordon().filter(cordon -> !cordon.getAutomatic() && !cordon.getPool())
-                .map(cordon -> BEFORE + cordon.getReason())
-                .orElse(REASON);
+        return kubernetesDrains() && registered.isPresent() && !hasOwnDrain() && !sharesSingleCordon();
     }
 
     /** Whether to end the operator's own drain in Surestate. */
     boolean endDrain() {
-        return !kubernetesDrains() && cordon().filter(DrainRules::isOwnDrain).isPresent();
-    }
-
-    /** The reason of the cordon that the operator's drain has replaced, and that must come back. */
-    Optional<String> replacedCordon() {
-        return cordon().map(Cordon::getReason)
-                .filter(reason -> reason.startsWith(BEFORE))
-                .map(reason -> reason.substring(BEFORE.length()));
+        return !kubernetesDrains() && hasOwnDrain() && !sharesSingleCordon();
     }
 
     /** Whether somebody else drains the node in Surestate, so that its pods must leave too. */
     boolean surestateDrains() {
-        return cordon().filter(cordon -> cordon.getDrain() && !isOwnDrain(cordon))
-                .isPresent();
+        return Closures.of(status()).stream().anyMatch(closure -> closure.getDrain() && !isOwn(closure));
     }
 
     boolean cordonInKubernetes() {
@@ -60,19 +45,31 @@ record DrainRules(
     /** Whether Surestate has confirmed that nothing runs on the node, and that nothing will. */
     boolean drained() {
         return registered
-                .map(node -> node.draining() && node.allocations() == 0 && !endDrain())
+                .map(node -> node.status().getCordon().getDrain() && node.allocations() == 0 && !endDrain())
                 .orElse(kubernetesDrains());
+    }
+
+    private boolean hasOwnDrain() {
+        return Closures.of(status()).stream().anyMatch(DrainRules::isOwn);
+    }
+
+    /** Below feature level 14 a node has one cordon, and a change would remove what somebody else has asked for. */
+    private boolean sharesSingleCordon() {
+        return status().getClosuresCount() == 0
+                && !status().getCordon().getAutomatic()
+                && !Closures.of(status()).stream().allMatch(DrainRules::isOwn);
+    }
+
+    private static boolean isOwn(Closure closure) {
+        return closure.getKind() == ClosureKind.CLOSURE_KIND_OPERATOR
+                && closure.getOwner().equals(Closures.KUBERNETES);
+    }
+
+    private NodeStatus status() {
+        return registered.map(RegisteredNode::status).orElse(NodeStatus.getDefaultInstance());
     }
 
     private boolean kubernetesDrains() {
         return leaving || (unschedulable && !cordonedByOperator);
-    }
-
-    private Optional<Cordon> cordon() {
-        return registered.flatMap(RegisteredNode::cordon);
-    }
-
-    private static boolean isOwnDrain(Cordon cordon) {
-        return cordon.getDrain() && cordon.getPrincipal().equals(Metadata.OPERATOR);
     }
 }

@@ -30,6 +30,9 @@ public interface NodeLimits {
 
     long DRAIN_DEADLINE_MILLIS_MAX = 30L * 24 * 3_600_000;
 
+    /** A node with so many closures takes no further one from an operator. */
+    int CLOSURES_MAX = 16;
+
     /** Owners listed as blocking a drain. */
     int DRAIN_WAITS_SHOWN = 100;
 

@@ -1,11 +1,16 @@
 package io.surestate.api.maintenance;
 
+import io.surestate.api.node.Closures;
 import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.Closure;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.NodeStatusOrBuilder;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the status of a rolling maintenance. Apply uses these functions, so a change needs a feature level. */
@@ -36,8 +41,13 @@ public final class Maintenances {
 
     /** Returns whether the node runs the repair of a maintenance, which expects it to reboot and fails if it does not return. */
     public static boolean isRepairing(NodeStatus node) {
-        return !node.getHealth().getMaintenance().isEmpty()
-                && !node.getCordon().getMaintenance().isEmpty();
+        String ordering = node.getHealth().getMaintenance();
+        return !ordering.isEmpty() && closure(node, ordering).isPresent();
+    }
+
+    /** Returns the closure that a maintenance has on a node and will remove itself. */
+    public static Optional<Closure> closure(NodeStatusOrBuilder node, String maintenance) {
+        return Closures.find(node, ClosureKind.CLOSURE_KIND_MAINTENANCE, maintenance);
     }
 
     public static Stream<String> nodes(Maintenance maintenance) {

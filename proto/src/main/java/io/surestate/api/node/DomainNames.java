@@ -113,6 +113,17 @@ public final class DomainNames {
                 : List.of();
     }
 
+    /** Returns the path of the domain, or an empty text if the name has a {@link #problem}. */
+    public String path(String name) {
+        Set<List<Domain>> found = byName.getOrDefault(name, Set.of());
+        return found.size() == 1 ? text(found.iterator().next()) : "";
+    }
+
+    /** Returns the path of this node's innermost domain, which is empty if it has none. */
+    public String innermost(String node) {
+        return text(ofNode.getOrDefault(node, List.of()));
+    }
+
     /** Returns the nodes of this node's innermost domain, or none if it is in no domain. */
     public List<Node> beside(String node) {
         return List.copyOf(members.getOrDefault(ofNode.getOrDefault(node, List.of()), List.of()));
@@ -130,6 +141,17 @@ public final class DomainNames {
                 .map(DomainNames::text)
                 .map(shortNames::in)
                 .collect(Collectors.joining(" or "));
+    }
+
+    /** Returns the path of a node's domain at this level, which is empty if it has none. Apply uses it. */
+    public static String pathAt(Node node, String level) {
+        List<Domain> path = node.getSpec().getDomainsList();
+        for (int depth = 0; depth < path.size(); depth++) {
+            if (path.get(depth).getLevel().equals(level)) {
+                return text(path.subList(0, depth + 1));
+            }
+        }
+        return "";
     }
 
     /** Returns the path of a node's innermost domain, which is empty if it has none. */

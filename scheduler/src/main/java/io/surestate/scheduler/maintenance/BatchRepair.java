@@ -6,6 +6,7 @@ import io.surestate.api.v1.BatchPhase;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.NodeBaseline;
+import io.surestate.api.v1.UpdateState;
 import io.surestate.statemachine.health.Remediation;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
@@ -18,17 +19,16 @@ import java.util.function.BiFunction;
 
 /** Takes a batch from the start of its repair to its return or its failure. It edits the batch, and is used for one step. */
 record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges changes) {
-    /** After a rack has booted, its trays need a while to register with the fabric, and its checks to notice that. */
-    private static final long SETTLE_MILLIS = 10 * 60_000;
 
     /** Orders the repair of the nodes that are up. The others stay cordoned, since they would return with the old software. */
     void begin(Occupancy occupancy) {
+        updates().begin();
         for (NodeEntry node : occupancy.nodes()) {
             if (Occupancy.isDown(node)) {
                 changes.leaveCordoned(node.node().getName(), "not updated, since it was down");
             } else {
                 batch.addBaselines(NodeFaults.baseline(node));
-                changes.repair(node.node().getName());
+                order(node.node().getName());
             }
         }
         if (batch.getStartedMillis() == 0) {
@@ -37,13 +37,19 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
         restart();
     }
 
-    /** Runs the hook again on those nodes of a failed batch that are still unhealthy. */
+    /** Runs the hook again on those nodes of a failed batch whose hook has failed, or that are still unhealthy. */
     void retry() {
-        dropSkipped();
-        for (String name : regressions().keySet()) {
-            at.node(name).filter(Remediation::canBeRepaired).ifPresent(node -> changes.repair(name));
+        Set<String> again = new TreeSet<>(regressions().keySet());
+        again.addAll(updates().nodes(UpdateState.UPDATE_STATE_FAILED));
+        for (String name : again) {
+            at.node(name).filter(Remediation::canBeRepaired).ifPresent(node -> order(name));
         }
         restart();
+    }
+
+    private void order(String node) {
+        updates().order(node);
+        changes.repair(node);
     }
 
     private void restart() {
@@ -56,9 +62,13 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 .clearMessage();
     }
 
-    /** Takes in what the nodes have reported. */
+    /** Takes in what the nodes have reported, also after the batch has failed. */
     void follow() {
+        updates().follow();
         dropSkipped();
+        if (batch.getPhase() == BatchPhase.BATCH_PHASE_FAILED) {
+            followFailures();
+        }
         if (batch.getPhase() == BatchPhase.BATCH_PHASE_REPAIRING) {
             followHooks();
         }
@@ -74,16 +84,23 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
             if (at.node(baseline.getNode()).isPresent()) {
                 batch.addBaselines(baseline);
             } else {
+                updates().drop(baseline.getNode());
                 changes.leaveCordoned(baseline.getNode(), "skipped during its repair");
             }
         }
     }
 
+    /** The first hook that fails stops the batch, so the other hooks may fail later. */
+    private void followFailures() {
+        Map<String, String> failures = updates().messages(UpdateState.UPDATE_STATE_FAILED);
+        if (!batch.getFailedList().containsAll(failures.keySet())) {
+            fail(failures);
+        }
+    }
+
     private void followHooks() {
-        Map<String, String> failures = problems((node, before) -> NodeFaults.hookFailure(node));
-        Map<String, String> unfinished = problems((node, before) -> Optional.of("its repair has not ended within "
-                        + Ranges.describe(at.maintenance().getTimeoutMillis()))
-                .filter(text -> isInRepair(node)));
+        Map<String, String> failures = updates().messages(UpdateState.UPDATE_STATE_FAILED);
+        Map<String, String> unfinished = updates().messages(UpdateState.UPDATE_STATE_ORDERED);
         if (!failures.isEmpty()) {
             fail(failures);
         } else if (unfinished.isEmpty()) {
@@ -92,14 +109,13 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                     .setPhaseMillis(at.clusterMillis());
         } else if (at.clusterMillis() - batch.getPhaseMillis()
                 >= at.maintenance().getTimeoutMillis()) {
+            String late = "its repair has not ended within "
+                    + Ranges.describe(at.maintenance().getTimeoutMillis());
+            unfinished.replaceAll((node, none) -> late);
             fail(unfinished);
         } else {
             batch.setMessage("the repair hook runs on " + HostRanges.of(List.copyOf(unfinished.keySet())));
         }
-    }
-
-    private static boolean isInRepair(NodeEntry node) {
-        return node.node().getStatus().getHealth().getRepairId() != 0;
     }
 
     private void check() {
@@ -110,9 +126,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 : regressions;
         if (doubts.isEmpty()) {
             stayHealthy();
-        } else if (!regressions.isEmpty()
-                && at.clusterMillis() - batch.getPhaseMillis()
-                        >= Math.min(SETTLE_MILLIS, at.maintenance().getTimeoutMillis())) {
+        } else if (!regressions.isEmpty() && at.clusterMillis() - batch.getPhaseMillis() >= at.settleMillis()) {
             fail(regressions);
         } else {
             batch.clearHealthyMillis().setMessage(describe(doubts));
@@ -131,11 +145,12 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
 
     /** Marks the batch as done, also if none of its nodes is left to repair. */
     void finish() {
-        Set<String> missed = new TreeSet<>(batch.getNodesList());
-        batch.getBaselinesList().forEach(updated -> missed.remove(updated.getNode()));
+        if (batch.getUpdatesCount() == 0) {
+            updates().begin();
+        }
         batch.setPhase(BatchPhase.BATCH_PHASE_DONE)
                 .setFinishedMillis(at.now())
-                .addAllMissed(missed)
+                .addAllMissed(updates().nodes(UpdateState.UPDATE_STATE_MISSED))
                 .clearHealthyMillis()
                 .clearPhaseMillis()
                 .clearBaselines()
@@ -151,14 +166,13 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
                 .setMessage(describe(problems));
     }
 
-    /** Leaves those nodes of a failed batch cordoned that are not known to be healthy. */
+    /** Leaves those nodes of a failed batch cordoned that are not known to be updated and healthy. */
     void abandon() {
-        dropSkipped();
-        problems((node, before) -> isInRepair(node)
-                        ? Optional.of("its repair had not ended")
-                        : NodeFaults.regression(node, before))
-                .keySet()
-                .forEach(node -> changes.leaveCordoned(node, "unhealthy after its repair"));
+        regressions().keySet().forEach(node -> changes.leaveCordoned(node, "unhealthy after its repair"));
+        updates().messages(UpdateState.UPDATE_STATE_FAILED).forEach(changes::leaveCordoned);
+        updates()
+                .nodes(UpdateState.UPDATE_STATE_ORDERED)
+                .forEach(node -> changes.leaveCordoned(node, "its repair had not ended"));
     }
 
     /** Keeps the nodes cordoned whose repair has begun. */
@@ -168,6 +182,10 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
             cordon.setReason("maintenance " + at.maintenance().getName() + " has failed: " + batch.getMessage());
         }
         batch.getBaselinesList().forEach(node -> changes.keep(node.getNode(), cordon.build()));
+    }
+
+    private Updates updates() {
+        return new Updates(at, batch);
     }
 
     private Map<String, String> regressions() {

@@ -2,6 +2,8 @@ package io.surestate.scheduler.maintenance;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Cordon;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.usage.LastEnds;
@@ -78,7 +80,10 @@ record Emptying(Moment at, Occupancy occupancy, long drainFrom) {
         }
         long wanted = ClusterTime.at(Math.max(at.now(), Math.min(drainFrom, occupancy.emptyBy())), at.state())
                 .millis();
-        long present = node.node().getStatus().getCordon().getDeadlineMillis();
+        long present = Maintenances.closure(
+                        node.node().getStatus(), at.maintenance().getName())
+                .map(Closure::getDeadlineMillis)
+                .orElse(0L);
         return drain.setDeadlineMillis(present != 0 && present <= wanted + PRECISION_MILLIS ? present : wanted)
                 .build();
     }

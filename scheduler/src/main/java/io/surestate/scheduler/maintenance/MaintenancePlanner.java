@@ -9,12 +9,15 @@ import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.MaintenanceStatus;
 import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.scheduler.cluster.job.ClusterTime;
+import io.surestate.statemachine.maintenance.InferredUpdates;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -60,8 +63,13 @@ public final class MaintenancePlanner {
 
     private Optional<AdvanceMaintenance> step() {
         followRepairs();
-        List<BatchChoice.Candidate> waiting = waitingBatches();
+        Map<Integer, Occupancy> unrepaired = unrepairedBatches();
         Timetable timetable = new Timetable(at, batches);
+        TenantWindows windows = new TenantWindows(at, timetable);
+        List<BatchChoice.Candidate> waiting = new ArrayList<>();
+        unrepaired.forEach((index, occupancy) ->
+                waiting.add(new BatchChoice.Candidate(index, batches.get(index), occupancy, windows.of(occupancy))));
+        boolean overdue = timetable.drainFrom() <= at.now();
         boolean halted = maintenance.getPaused()
                 || maintenance.getCancelled()
                 || first(BatchPhase.BATCH_PHASE_FAILED).isPresent();
@@ -70,7 +78,8 @@ public final class MaintenancePlanner {
                 : maintenance.getMaxUnavailable()
                         - batches.stream().filter(Maintenances::isClosed).count();
         Set<Integer> chosen = new TreeSet<>();
-        BatchChoice.of(waiting, slots, at.now() + timetable.repairMillis()).forEach(one -> chosen.add(one.index()));
+        BatchChoice.of(waiting, slots, at.now() + timetable.repairMillis(), overdue)
+                .forEach(one -> chosen.add(one.index()));
         // A batch that has come back unhealthy holds up all others until it has recovered, by itself or by a retry.
         boolean mayRepair =
                 unhealthyBatch().isEmpty() && batches.stream().allMatch(batch -> batch.getFailedCount() == 0);
@@ -79,7 +88,7 @@ public final class MaintenancePlanner {
                 one.batch()
                         .setPhase(BatchPhase.BATCH_PHASE_PENDING)
                         .clearStartedMillis()
-                        .setMessage(one.occupancy().obstacle().orElse(""));
+                        .setMessage(one.obstacle(overdue).orElse(""));
             } else if (mayRepair && one.occupancy().canBeRepaired()) {
                 repair(one.batch()).begin(one.occupancy());
             } else {
@@ -99,17 +108,22 @@ public final class MaintenancePlanner {
             status.setRetries(maintenance.getRetries());
         }
         for (MaintenanceBatch.Builder batch : batches) {
-            if (Maintenances.isInRepair(batch)) {
+            boolean hadFailed = batch.getPhase() == BatchPhase.BATCH_PHASE_FAILED;
+            if (!at.storesUpdates()) {
+                InferredUpdates.addTo(batch, at.state());
+            }
+            if (Maintenances.isClosed(batch)) {
                 repair(batch).follow();
-            } else if (retries && batch.getPhase() == BatchPhase.BATCH_PHASE_FAILED) {
+            }
+            if (retries && hadFailed) {
                 repair(batch).retry();
             }
         }
     }
 
     /** Returns the batches that have yet to be repaired, and finishes those that have no node left. */
-    private List<BatchChoice.Candidate> waitingBatches() {
-        List<BatchChoice.Candidate> waiting = new ArrayList<>();
+    private Map<Integer, Occupancy> unrepairedBatches() {
+        Map<Integer, Occupancy> waiting = new TreeMap<>();
         for (int index = 0; index < batches.size(); index++) {
             MaintenanceBatch.Builder batch = batches.get(index);
             if (batch.getPhase() != BatchPhase.BATCH_PHASE_DONE && !Maintenances.isClosed(batch)) {
@@ -117,7 +131,7 @@ public final class MaintenancePlanner {
                 if (occupancy.nodes().isEmpty()) {
                     repair(batch).finish();
                 } else {
-                    waiting.add(new BatchChoice.Candidate(index, batch, occupancy));
+                    waiting.put(index, occupancy);
                 }
             }
         }
@@ -208,8 +222,7 @@ public final class MaintenancePlanner {
         batches.stream().filter(Maintenances::isInRepair).forEach(batch -> starts.add(batch.getRepairStartedMillis()));
         waiting.stream()
                 .filter(one -> !Maintenances.isInRepair(one.batch()))
-                .forEach(one -> (one.isEmptying() ? starts : pending)
-                        .add(one.occupancy().emptyBy()));
+                .forEach(one -> (one.isEmptying() ? starts : pending).add(one.freeFrom()));
         long end = timetable.expectedEnd(starts, pending);
         if (Math.abs(end - status.getExpectedEndMillis())
                 > Math.max(ESTIMATE_PRECISION_MILLIS, (end - at.now()) / ESTIMATE_PARTS)) {
@@ -224,7 +237,10 @@ public final class MaintenancePlanner {
                 .setSeenRevision(before.getRevision())
                 .setStatus(status);
         for (int index = 0; index < batches.size(); index++) {
-            MaintenanceBatch batch = batches.get(index).build();
+            MaintenanceBatch batch = (at.storesUpdates()
+                            ? batches.get(index)
+                            : batches.get(index).clearUpdates())
+                    .build();
             if (!batch.equals(before.getBatches(index))) {
                 command.addBatchesBuilder().setIndex(index).setBatch(batch);
             }

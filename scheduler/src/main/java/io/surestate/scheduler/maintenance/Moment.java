@@ -4,6 +4,7 @@ import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatchOrBuilder;
 import io.surestate.scheduler.cluster.job.ClusterTime;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collections;
@@ -16,6 +17,19 @@ import java.util.Optional;
  * @param now is a timestamp
  */
 record Moment(ClusterState state, Maintenance maintenance, long now) {
+    /** After a rack has booted, its trays need a while to register with the fabric, and its checks to notice that. */
+    private static final long SETTLE_MILLIS = 10 * 60_000;
+
+    /** Returns how long the nodes of a batch may need to be whole again after a boot. */
+    long settleMillis() {
+        return Math.min(SETTLE_MILLIS, maintenance.getTimeoutMillis());
+    }
+
+    /** Returns whether the batches store their {@link Updates}. */
+    boolean storesUpdates() {
+        return state.meta().getFeatureLevel() >= FeatureLevels.CLOSURES;
+    }
+
     long clusterMillis() {
         return ClusterTime.at(now, state).millis();
     }
@@ -36,7 +50,7 @@ record Moment(ClusterState state, Maintenance maintenance, long now) {
         return Cordon.newBuilder().setMaintenance(maintenance.getName()).setReason(title());
     }
 
-    /** Returns an ordinary cordon, which only an operator ends. */
+    /** Returns a cordon that is handed over to the operator. */
     Cordon lastingCordon(String why) {
         return Cordon.newBuilder()
                 .setReason("maintenance " + maintenance.getName() + ": " + why)

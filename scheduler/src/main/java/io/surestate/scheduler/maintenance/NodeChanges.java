@@ -1,9 +1,10 @@
 package io.surestate.scheduler.maintenance;
 
+import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.Cordon;
 import io.surestate.log.v1.AdvanceMaintenance;
 import io.surestate.log.v1.ChangedCordon;
-import io.surestate.statemachine.maintenance.MaintenanceCordons;
+import io.surestate.statemachine.maintenance.MaintenanceClosures;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Map;
 import java.util.Set;
@@ -44,20 +45,12 @@ final class NodeChanges {
                         .build());
         Stream<ChangedCordon> ended = at.state().cordonedNodes().stream()
                 .map(NodeEntry::node)
-                .filter(node -> node.getStatus().getCordon().getMaintenance().equals(name)
+                .filter(node -> Maintenances.closure(node.getStatus(), name).isPresent()
                         && !cordons.containsKey(node.getName()))
                 .map(node -> ChangedCordon.newBuilder().setNode(node.getName()).build());
-        Stream.concat(wanted, ended).filter(this::hasEffect).forEach(command::addCordons);
+        Stream.concat(wanted, ended)
+                .filter(change -> MaintenanceClosures.hasEffect(at.state(), name, change))
+                .forEach(command::addCordons);
         command.addAllRepairs(repairs);
-    }
-
-    private boolean hasEffect(ChangedCordon change) {
-        return at.state()
-                .node(change.getNode())
-                .map(NodeEntry::node)
-                .filter(node -> !MaintenanceCordons.after(at.maintenance().getName(), node, change)
-                        .orElse(Cordon.getDefaultInstance())
-                        .equals(node.getStatus().getCordon()))
-                .isPresent();
     }
 }

@@ -7,7 +7,6 @@ import io.surestate.api.Words;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.NodeBaseline;
 import io.surestate.api.v1.NodeCondition;
-import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Quarantine;
 import io.surestate.statemachine.state.NodeEntry;
@@ -27,17 +26,6 @@ final class NodeFaults {
                 .build();
     }
 
-    /** Says why the repair hook has not done its work. Waiting does not change that. */
-    static Optional<String> hookFailure(NodeEntry node) {
-        NodeHealth health = node.node().getStatus().getHealth();
-        if (health.getRepairId() == 0 && health.getRepairsMax() == 0) {
-            return Optional.of("it has lost its repair hook");
-        }
-        return Optional.of(health.getRepairError())
-                .filter(error -> !error.isEmpty())
-                .map(error -> "the repair hook failed: " + error);
-    }
-
     /** Says what is worse than before. */
     static Optional<String> regression(NodeEntry node, NodeBaseline before) {
         int devices = node.node().getSpec().getDevicesCount();
@@ -47,11 +35,13 @@ final class NodeFaults {
         if (devices < before.getDevices()) {
             return Optional.of("it has " + devices + " of its " + Words.counted(before.getDevices(), "device"));
         }
-        return hookFailure(node)
-                .or(() -> of(node).entrySet().stream()
-                        .filter(fault -> !before.getFaultsList().contains(fault.getKey()))
-                        .map(Map.Entry::getValue)
-                        .findFirst());
+        if (node.node().getStatus().getHealth().getRepairsMax() == 0) {
+            return Optional.of("it has lost its repair hook");
+        }
+        return of(node).entrySet().stream()
+                .filter(fault -> !before.getFaultsList().contains(fault.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** Maps the name of each fault to its description. */

@@ -29,6 +29,7 @@ final class Occupancy {
     private final long lastEnd;
     private final long emptyBy;
     private final boolean hasNodesDown;
+    private final Optional<String> returning;
     private final boolean canBeRepaired;
 
     /** An allocation leaves its node in one of these ways. */
@@ -64,12 +65,21 @@ final class Occupancy {
         this.emptyBy =
                 occupants.stream().anyMatch(this::mustMove) ? Math.max(lastEnd, at.now() + MOVE_MILLIS) : lastEnd;
         this.hasNodesDown = nodes.stream().anyMatch(Occupancy::isDown);
-        this.canBeRepaired = obstacle().isEmpty() && nodesUp().stream().allMatch(Remediation::canBeRepaired);
+        this.returning = new Outage(at, nodes).recent();
+        this.canBeRepaired = obstacle().isEmpty()
+                && returning.isEmpty()
+                && nodesUp().stream().allMatch(Remediation::canBeRepaired);
     }
 
     private static Exit exit(Moment at, Allocation allocation) {
         Optional<JobEntry> entry = at.state().job(allocation.getTask().getJobUid());
         Optional<Job> held = entry.map(JobEntry::job);
+        // A cordon would keep a job from taking its turn, although the reservation has admitted it.
+        if (!allocation.getHold().isEmpty()
+                && held.filter(job -> job.getStatus().getTurn().getHold().equals(allocation.getHold()))
+                        .isPresent()) {
+            return Exit.END;
+        }
         if (held.isEmpty() || !held.get().getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Exit.EXTERNAL;
         }
@@ -103,6 +113,10 @@ final class Occupancy {
         return nodes.stream().filter(node -> !isDown(node)).toList();
     }
 
+    boolean isReturning() {
+        return returning.isPresent();
+    }
+
     boolean hasNodesDown() {
         return hasNodesDown;
     }
@@ -128,14 +142,13 @@ final class Occupancy {
 
     /** Says why no repair could begin even if the batch were empty. */
     Optional<String> obstacle() {
-        if (nodes.stream().allMatch(Occupancy::isDown)) {
-            return nodes.stream().findFirst().map(node -> waitsFor(node, "is down"));
-        }
-        return nodes.stream()
-                .filter(node ->
-                        node.ready() && node.node().getStatus().getHealth().getRepairsMax() == 0)
-                .findFirst()
-                .map(node -> waitsFor(node, "has no repair hook"));
+        return new Outage(at, nodes)
+                .ofMostNodes()
+                .or(() -> nodes.stream()
+                        .filter(node -> node.ready()
+                                && node.node().getStatus().getHealth().getRepairsMax() == 0)
+                        .findFirst()
+                        .map(node -> waitsFor(node, "has no repair hook")));
     }
 
     boolean canBeRepaired() {
@@ -147,6 +160,7 @@ final class Occupancy {
         return occupants.stream()
                 .max(Comparator.comparing(Occupant::isAwaited).thenComparingLong(Occupant::end))
                 .map(this::describe)
+                .or(() -> returning)
                 .or(() -> nodesUp().stream()
                         .filter(node -> !Remediation.canBeRepaired(node))
                         .findFirst()
@@ -169,7 +183,7 @@ final class Occupancy {
         };
     }
 
-    private static String waitsFor(NodeEntry node, String why) {
+    static String waitsFor(NodeEntry node, String why) {
         return "waits for node " + node.node().getName() + ", which " + why;
     }
 }

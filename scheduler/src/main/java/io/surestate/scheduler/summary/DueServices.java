@@ -1,8 +1,9 @@
 package io.surestate.scheduler.summary;
 
 import io.surestate.api.maintenance.Maintenances;
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.AdvanceReservation;
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.DueCause;
 import io.surestate.api.v1.DueService;
 import io.surestate.api.v1.Maintenance;
@@ -34,12 +35,13 @@ final class DueServices {
             }
         }
         for (NodeEntry entry : state.cordonedNodes()) {
-            Cordon cordon = entry.node().getStatus().getCordon();
-            if (cordon.getDrain()
-                    && !cordon.getPool()
-                    && cordon.getMaintenance().isEmpty()) {
-                add(entry.node().getName(), DueCause.DUE_CAUSE_DRAIN, cordon.getReason(), cordon.getSinceMillis());
-            }
+            Closures.of(entry.node().getStatus()).stream()
+                    .filter(closure -> closure.getDrain() && closure.getKind() != ClosureKind.CLOSURE_KIND_MAINTENANCE)
+                    .forEach(drain -> add(
+                            entry.node().getName(),
+                            DueCause.DUE_CAUSE_DRAIN,
+                            drain.getReason(),
+                            drain.getSinceMillis()));
         }
         Map<String, Long> ends = LastEnds.ofMaintenanceReservations(state, now);
         ResourceKinds.MAINTENANCE.in(state).values().stream()

@@ -279,7 +279,7 @@ class BatchRepairTest {
         assertThat(racks.repairs).containsExactly("c0", "c1", "a1");
         assertThat(racks.stored().getStatus().getBatches(0).getMissedList()).containsExactly("a0");
         assertThat(racks.cordoned()).containsExactly("a0");
-        assertThat(racks.stored().getStatus().getMessage()).isEqualTo("b: waits for node b0, which is down");
+        assertThat(racks.stored().getStatus().getMessage()).isEqualTo("b: waits for nodes b[0-1], which are down");
         racks.change(maintenance -> maintenance.addSkip("b0").addSkip("b1"));
         assertThat(racks.phase()).isEqualTo("COMPLETED");
     }

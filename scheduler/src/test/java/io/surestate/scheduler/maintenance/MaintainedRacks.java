@@ -13,10 +13,16 @@ import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.InitCluster;
 import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +38,7 @@ final class MaintainedRacks {
     static final String NAME = "update";
     static final long REPAIR = 10 * MINUTE;
 
-    final TestCluster test = new TestCluster();
+    final TestCluster test;
 
     /** Holds the nodes in the order in which their repairs began. */
     final List<String> repairs = new ArrayList<>();
@@ -44,6 +50,17 @@ final class MaintainedRacks {
     final Map<String, Consumer<HealthReport.Builder>> results = new HashMap<>();
 
     MaintainedRacks(String... racks) {
+        this(FeatureLevels.NEWEST, racks);
+    }
+
+    MaintainedRacks(int level, String... racks) {
+        VirtualCluster cluster = VirtualCluster.of(ClusterState.empty());
+        cluster.apply(Envelope.newBuilder()
+                .setInitCluster(InitCluster.newBuilder()
+                        .setClusterId(VirtualCluster.empty().state().meta().getClusterId())
+                        .setHistoryId("h")
+                        .setFeatureLevel(level)));
+        test = new TestCluster(cluster);
         for (String rack : racks) {
             register(rack + 0, 4);
             register(rack + 1, 4);
@@ -129,6 +146,29 @@ final class MaintainedRacks {
                 repairs.addAll(command.getRepairsList());
             }
         }
+    }
+
+    void close(String node, String owner, boolean drain) {
+        test.cluster.apply(Envelope.newBuilder()
+                .setCordonNode(CordonNode.newBuilder()
+                        .setNode(node)
+                        .setOwner(owner)
+                        .setDrain(drain)
+                        .setReason("by hand")));
+    }
+
+    void open(String node, String owner, boolean drain) {
+        test.cluster.apply(Envelope.newBuilder()
+                .setUncordonNode(
+                        UncordonNode.newBuilder().setNode(node).setOwner(owner).setDrain(drain)));
+    }
+
+    /** Returns the record of each node whose turn has come, as in {@code a0 PASSED}. */
+    List<String> updates() {
+        return stored().getStatus().getBatchesList().stream()
+                .flatMap(batch -> batch.getUpdatesList().stream())
+                .map(update -> update.getNode() + " " + update.getState().name().replace("UPDATE_STATE_", ""))
+                .toList();
     }
 
     Maintenance stored() {

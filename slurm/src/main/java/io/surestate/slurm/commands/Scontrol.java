@@ -161,7 +161,9 @@ final class Scontrol extends SlurmCommand {
             case "top" -> control.top(arguments);
             case "update" -> {
                 if (NodeControl.isMeant(arguments)) {
-                    new NodeControl(connection).update(arguments);
+                    new NodeControl(connection)
+                            .update(arguments)
+                            .forEach(line -> context.err().println("scontrol: " + line));
                 } else if (StepRequests.isUpdate(arguments)) {
                     new StepRequests(context, connection).update(arguments);
                 } else {

@@ -1,6 +1,9 @@
 package io.surestate.slurm.control;
 
 import io.surestate.api.Names;
+import io.surestate.api.node.ClosureText;
+import io.surestate.api.node.Closures;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Node;
 import io.surestate.command.CliException;
 import io.surestate.command.cluster.CordonChange;
@@ -9,14 +12,12 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
 import io.surestate.slurm.options.SlurmOptions;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Drains and resumes nodes for {@code scontrol update NodeName}. Slurm's drain is a cordon: running jobs go on. */
 public record NodeControl(Connection connection) {
@@ -25,11 +26,11 @@ public record NodeControl(Connection connection) {
     }
 
     /**
-     * Drains or resumes nodes.
+     * Drains or resumes nodes, and returns a line for each resumed node that another closure keeps drained.
      *
      * @param words are settings such as {@code NodeName=n[1-3] State=DRAIN Reason=fan}
      */
-    public void update(List<String> words) {
+    public List<String> update(List<String> words) {
         Map<String, String> settings = new HashMap<>();
         for (String word : words) {
             if (!word.matches("(?is)(node(name)?|state|reason)=.*")) {
@@ -49,18 +50,34 @@ public record NodeControl(Connection connection) {
         }
         try (Session session = connection.open()) {
             List<Node> nodes = find(session, settings.getOrDefault("node", ""));
-            Map<CordonChange, List<String>> changes = new LinkedHashMap<>();
-            for (Node node : nodes) {
-                CordonChange change = drain
-                        ? CordonChange.cordon(reason)
-                        : CordonChange.open(node.getStatus().getCordon().getDrain());
-                changes.computeIfAbsent(change, first -> new ArrayList<>()).add(node.getName());
+            if (drain) {
+                CordonChange.cordon(reason)
+                        .apply(session, nodes.stream().map(Node::getName).toList(), "", Optional.empty());
+                return List.of();
             }
-            // Drains end first, or their jobs would move to the nodes that open beside them.
-            changes.entrySet().stream()
-                    .sorted(Comparator.comparing(change -> !change.getKey().drain()))
-                    .forEach(change -> change.getKey().apply(session, change.getValue(), "", Optional.empty()));
+            return resume(session, nodes);
         }
+    }
+
+    private static List<String> resume(Session session, List<Node> nodes) {
+        // Drains end first, or their jobs would move to the nodes that open beside them.
+        List<String> drained = nodes.stream()
+                .filter(node -> Closures.requestedBy(node.getStatus(), "")
+                        .filter(Closure::getDrain)
+                        .isPresent())
+                .map(Node::getName)
+                .toList();
+        CordonChange.open(true).apply(session, drained, "", Optional.empty());
+        List<String> names = nodes.stream().map(Node::getName).toList();
+        CordonChange.open(false).apply(session, names, "", Optional.empty());
+        Set<String> resumed = Set.copyOf(names);
+        return NodeLists.all(session).stream()
+                .map(NodeLists.Entry::node)
+                .filter(node ->
+                        resumed.contains(node.getName()) && node.getStatus().hasCordon())
+                .map(node ->
+                        node.getName() + " stays drained until " + ClosureText.ends(node.getStatus(), node.getName()))
+                .toList();
     }
 
     /** Finds all nodes of the list, before any is changed. */

@@ -3,6 +3,7 @@ package io.surestate.slurm.node;
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
+import io.surestate.api.node.ClosureText;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.HostReading;
@@ -348,7 +349,7 @@ public final class NodeColumns {
         NodeStatus status = entry.node().getStatus();
         return isAvailable(entry)
                 ? withheldDevices(entry)
-                : Optional.of(status.hasCordon() ? status.getCordon().getReason() : status.getReason());
+                : Optional.of(status.hasCordon() ? ClosureText.reasons(status) : status.getReason());
     }
 
     /** Returns why no task can use any device of the node. */

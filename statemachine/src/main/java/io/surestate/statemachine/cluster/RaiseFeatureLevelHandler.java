@@ -28,6 +28,9 @@ public final class RaiseFeatureLevelHandler {
             raised.getQueueSettingsBuilder().setSlurmEdition(SlurmEditions.of(meta));
         }
         txn.add(new Change.MetaPut(raised.build()));
+        if (meta.getFeatureLevel() < FeatureLevels.CLOSURES && txn.hasLevel(FeatureLevels.CLOSURES)) {
+            ClosureMigration.run(txn);
+        }
         return Outcomes.meta(raised.build());
     }
 }

@@ -394,6 +394,9 @@ public final class FeatureLevels {
     /** Only its claimant or an admin withdraws a turn, or releases its hold with a plan. The end of its job releases the hold too. */
     public static final int OWNED_TURNS = 14;
 
+    /** A node has a closure for each owner, and a maintenance keeps a record of each node's hook. */
+    public static final int CLOSURES = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

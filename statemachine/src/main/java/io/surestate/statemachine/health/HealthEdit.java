@@ -3,14 +3,19 @@ package io.surestate.statemachine.health;
 import io.surestate.api.HookFailures;
 import io.surestate.api.Roles;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.Closures;
+import io.surestate.api.v1.Closure;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.HookKind;
+import io.surestate.api.v1.MaintenanceResult;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeHealthOrBuilder;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import java.util.Comparator;
 import java.util.List;
@@ -18,8 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Pending changes to a node's health. {@link #commit} derives the automatic cordon from them, and never touches an operator's. Not
- * thread-safe.
+ * Pending changes to a node's health. {@link #commit} derives the closure of its health from them. Not thread-safe.
  */
 public final class HealthEdit {
     private final StateTransaction txn;
@@ -61,6 +65,11 @@ public final class HealthEdit {
     }
 
     private void repaired(String error) {
+        if (!health.getMaintenance().isEmpty() && txn.hasLevel(FeatureLevels.CLOSURES)) {
+            health.setMaintenanceResult(MaintenanceResult.newBuilder()
+                    .setMaintenance(health.getMaintenance())
+                    .setError(error));
+        }
         health.clearRepairId().setRepairError(error);
         if (error.isEmpty()) {
             clearJobHooks();
@@ -111,6 +120,7 @@ public final class HealthEdit {
     public void beginMaintenance(String name) {
         health.setRepairId(txn.index())
                 .setMaintenance(name)
+                .clearMaintenanceResult()
                 .setRepairStartedMillis(txn.timestampMillis())
                 .clearRepairError();
     }
@@ -137,7 +147,7 @@ public final class HealthEdit {
         health.clearFailures().addAllFailures(all);
     }
 
-    /** Writes health and cordon into the status. */
+    /** Writes the health and its closure into the status. */
     public void commit() {
         if (!isUnhealthy(status.getHealth())
                 && isUnhealthy(health)
@@ -153,9 +163,28 @@ public final class HealthEdit {
         } else {
             status.setHealth(done);
         }
-        if (status.hasCordon() && !status.getCordon().getAutomatic()) {
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            commitClosure(done);
+        } else if (!status.hasCordon() || status.getCordon().getAutomatic()) {
+            commitSingleCordon(done);
+        }
+    }
+
+    private void commitClosure(NodeHealth done) {
+        if (!isUnhealthy(done)) {
+            Closures.remove(status, ClosureKind.CLOSURE_KIND_HEALTH, "");
             return;
         }
+        Closures.put(
+                status,
+                Remediation.closure(status).orElse(Closure.getDefaultInstance()).toBuilder()
+                        .setKind(ClosureKind.CLOSURE_KIND_HEALTH)
+                        .setPrincipal(Roles.LEADER)
+                        .setReason(reason(done)),
+                txn.timestampMillis());
+    }
+
+    private void commitSingleCordon(NodeHealth done) {
         if (!isUnhealthy(done)) {
             status.clearCordon();
             return;

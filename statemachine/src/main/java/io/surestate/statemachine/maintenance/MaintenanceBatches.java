@@ -2,7 +2,6 @@ package io.surestate.statemachine.maintenance;
 
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.BatchPhase;
-import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.Node;
@@ -21,7 +20,7 @@ public final class MaintenanceBatches {
         Map<String, MaintenanceBatch.Builder> batches = new LinkedHashMap<>();
         for (String node : nodes(state, maintenance)) {
             String domain = state.node(node)
-                    .map(entry -> domain(entry.node(), maintenance.getLevel()))
+                    .map(entry -> DomainNames.pathAt(entry.node(), maintenance.getLevel()))
                     .orElse("");
             batches.computeIfAbsent(
                             domain.isEmpty() ? node : domain,
@@ -39,19 +38,10 @@ public final class MaintenanceBatches {
                 : state.nodes().stream()
                         .map(NodeEntry::node)
                         .filter(node -> DomainNames.takesCordon(node)
-                                && !domain(node, maintenance.getLevel()).isEmpty())
+                                && !DomainNames.pathAt(node, maintenance.getLevel())
+                                        .isEmpty())
                         .map(Node::getName)
                         .sorted()
                         .toList();
-    }
-
-    private static String domain(Node node, String level) {
-        List<Domain> path = node.getSpec().getDomainsList();
-        for (int depth = 0; depth < path.size(); depth++) {
-            if (path.get(depth).getLevel().equals(level)) {
-                return DomainNames.text(path.subList(0, depth + 1));
-            }
-        }
-        return "";
     }
 }

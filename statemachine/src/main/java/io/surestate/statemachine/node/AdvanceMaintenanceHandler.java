@@ -10,7 +10,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.health.Remediation;
-import io.surestate.statemachine.maintenance.MaintenanceCordons;
+import io.surestate.statemachine.maintenance.MaintenanceClosures;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class AdvanceMaintenanceHandler {
                     "one at revision " + command.getSeenRevision());
         }
         StateTransaction trial = txn.branch();
-        command.getCordonsList().forEach(change -> MaintenanceCordons.change(trial, command.getName(), change));
+        command.getCordonsList().forEach(change -> MaintenanceClosures.change(trial, command.getName(), change));
         for (String name : command.getRepairsList()) {
             // A job may have started since the leader decided.
             Optional<NodeEntry> node =

@@ -1,7 +1,9 @@
 package io.surestate.statemachine.node;
 
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.Closures;
 import io.surestate.api.node.DomainNames;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
@@ -23,8 +25,8 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
 
 /**
- * Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Either replaces an automatic
- * cordon, and that of a rolling maintenance. Opening a node also forgets its failed starts, prologs, epilogs and repairs, and ends the probations of its devices; a failing check or a rolling maintenance keeps it cordoned. Idempotent.
+ * Adds and removes the closures of operators, programs and domains. A drain implies a cordon and ends only by undrain. Removing a closure
+ * also forgets the node's failed starts, and ends the probations of its devices. Idempotent.
  */
 public final class CordonHandler {
 
@@ -34,14 +36,23 @@ public final class CordonHandler {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.BULK_CORDONS);
         }
         ChangedCordons.Builder result = ChangedCordons.newBuilder();
-        for (String node : command.getNodesList()) {
+        for (int index = 0; index < command.getNodesCount(); index++) {
+            String node = command.getNodes(index);
+            String owner = index < command.getOwnersCount() ? command.getOwners(index) : "";
             Outcome outcome = command.hasCordon()
                     ? cordon(
                             txn,
                             caller,
-                            command.getCordon().toBuilder().setNode(node).build())
+                            command.getCordon().toBuilder()
+                                    .setNode(node)
+                                    .setOwner(owner)
+                                    .build())
                     : uncordon(
-                            txn, command.getUncordon().toBuilder().setNode(node).build());
+                            txn,
+                            command.getUncordon().toBuilder()
+                                    .setNode(node)
+                                    .setOwner(owner)
+                                    .build());
             if (outcome.hasRejected()) {
                 result.setRefused(result.getRefused() + 1)
                         .setFirstRefusal(result.hasFirstRefusal() ? result.getFirstRefusal() : outcome.getRejected());
@@ -68,21 +79,48 @@ public final class CordonHandler {
     }
 
     private static Outcome cordon(StateTransaction txn, Caller caller, CordonNode command, Node node) {
-        Cordon before = node.getStatus().getCordon();
-        if (before.getDrain() && !command.getDrain() && !outlastsUncordon(before)) {
+        Optional<Boolean> drains = drains(txn, node, command.getOwner());
+        if (drains.orElse(false) && !command.getDrain()) {
             return Outcomes.node(node);
         }
-        long after = command.getDeadlineAfterMillis();
-        Cordon.Builder cordon = Cordon.newBuilder()
-                .setPrincipal(caller.principal())
-                .setReason(command.getReason())
-                .setSinceMillis(
-                        Math.max(1, node.getStatus().hasCordon() ? before.getSinceMillis() : txn.timestampMillis()))
-                .setDrain(command.getDrain())
-                .setDeadlineMillis(after == 0 ? 0 : txn.timeMillis() + after);
+        if (drains.isEmpty() && node.getStatus().getClosuresCount() >= NodeLimits.CLOSURES_MAX) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "closures of node " + node.getName(),
+                    Integer.toString(node.getStatus().getClosuresCount()),
+                    "fewer than " + NodeLimits.CLOSURES_MAX + "; ssctl get node lists them");
+        }
+        long deadline = command.getDeadlineAfterMillis() == 0 ? 0 : txn.timeMillis() + command.getDeadlineAfterMillis();
         Node.Builder cordoned = node.toBuilder();
-        cordoned.getStatusBuilder().setCordon(cordon);
+        NodeStatus.Builder status = cordoned.getStatusBuilder();
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closure.Builder closure = Closure.newBuilder()
+                    .setKind(Closures.kindOf(command.getOwner()))
+                    .setOwner(command.getOwner())
+                    .setPrincipal(caller.principal())
+                    .setReason(command.getReason())
+                    .setDrain(command.getDrain())
+                    .setDeadlineMillis(deadline);
+            Closures.put(status, closure, txn.timestampMillis());
+        } else {
+            status.setCordon(Cordon.newBuilder()
+                    .setPrincipal(caller.principal())
+                    .setReason(command.getReason())
+                    .setSinceMillis(Math.max(
+                            1, status.hasCordon() ? status.getCordon().getSinceMillis() : txn.timestampMillis()))
+                    .setDrain(command.getDrain())
+                    .setDeadlineMillis(deadline));
+        }
         return put(txn, node, cordoned);
+    }
+
+    /** Returns whether the owner's closure is a drain, or empty if it has none. */
+    private static Optional<Boolean> drains(StateTransaction txn, Node node, String owner) {
+        NodeStatus status = node.getStatus();
+        return txn.hasLevel(FeatureLevels.CLOSURES)
+                ? Closures.requestedBy(status, owner).map(Closure::getDrain)
+                : Optional.of(status.getCordon().getDrain())
+                        .filter(any -> status.hasCordon() && !outlastsUncordon(status.getCordon()));
     }
 
     public Outcome uncordon(StateTransaction txn, UncordonNode command) {
@@ -91,17 +129,18 @@ public final class CordonHandler {
     }
 
     private static Outcome uncordon(StateTransaction txn, UncordonNode command, Node node) {
-        if (node.getStatus().getPoolMember().getPhase() == PoolPhase.POOL_PHASE_STOPPING) {
+        // With an uncordon by name, the operator says that the node has been seen to.
+        boolean acknowledges =
+                !txn.hasLevel(FeatureLevels.CLOSURES) || (command.getOwner().isEmpty() && !command.getDrain());
+        if (acknowledges && node.getStatus().getPoolMember().getPhase() == PoolPhase.POOL_PHASE_STOPPING) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "node " + node.getName(),
                     "is being switched off",
                     "a retry once it is off");
         }
-        boolean drains = node.getStatus().getCordon().getDrain();
-        if (node.getStatus().hasCordon()
-                && !outlastsUncordon(node.getStatus().getCordon())
-                && drains != command.getDrain()) {
+        boolean drains = drains(txn, node, command.getOwner()).orElse(command.getDrain());
+        if (drains != command.getDrain()) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "node " + node.getName(),
@@ -110,10 +149,13 @@ public final class CordonHandler {
         }
         Node.Builder opened = node.toBuilder();
         NodeStatus.Builder status = opened.getStatusBuilder();
-        if (!outlastsUncordon(status.getCordon())) {
-            status.clearCordon();
-        } else {
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.remove(status, Closures.kindOf(command.getOwner()), command.getOwner());
+            Closures.removeIf(status, closure -> acknowledges && closure.getHandedOver());
+        } else if (outlastsUncordon(status.getCordon())) {
             status.getCordonBuilder().clearReplaced();
+        } else {
+            status.clearCordon();
         }
         NodeStarts.clear(status);
         if (txn.hasLevel(FeatureLevels.UNCORDON_ENDS_PROBATION)) {
@@ -121,11 +163,14 @@ public final class CordonHandler {
             quarantines.endUntil(Long.MAX_VALUE);
             quarantines.into(status);
         }
-        BootFaults.reset(txn, opened);
-        new HealthEdit(txn, status).reset().commit();
+        if (acknowledges) {
+            BootFaults.reset(txn, opened);
+            new HealthEdit(txn, status).reset().commit();
+        }
         return put(txn, node, opened);
     }
 
+    /** Below {@link FeatureLevels#CLOSURES} a node has one cordon, and an operator replaces or removes any other than these. */
     private static boolean outlastsUncordon(Cordon cordon) {
         return cordon.getAutomatic() || !cordon.getMaintenance().isEmpty();
     }

@@ -212,7 +212,7 @@ public final class RegisterNodeHandler {
                 .forEach(spec::addVanishedDevices);
     }
 
-    /** Carries quarantines, health, the cordon, the start times of conditions, and failed starts of this boot over a registration. */
+    /** Carries quarantines, health, closures, the start times of conditions, and failed starts of this boot over a registration. */
     private static NodeStatus status(StateTransaction txn, Hello hello, Optional<NodeStatus> before) {
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setState(NodeState.NODE_STATE_READY)
@@ -229,7 +229,7 @@ public final class RegisterNodeHandler {
                 status.setHealth(last.getHealth());
             }
             if (last.hasCordon()) {
-                status.setCordon(last.getCordon());
+                status.setCordon(last.getCordon()).addAllClosures(last.getClosuresList());
             }
             if (Verdicts.isInForce(last.getAttestation())) {
                 // Whoever registered has yet to show that it is the agent that was attested.

@@ -1,9 +1,12 @@
 package io.surestate.statemachine.node;
 
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RemediateNode;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
@@ -30,7 +33,15 @@ public final class RemediateNodeHandler {
             return Outcomes.node(HealthEdit.apply(txn, due.get(), HealthEdit::beginRepair));
         }
         Node.Builder drained = due.get().toBuilder();
-        drained.getStatusBuilder().getCordonBuilder().setDrain(true);
+        NodeStatus.Builder status = drained.getStatusBuilder();
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.put(
+                    status,
+                    Remediation.closure(status).orElseThrow().toBuilder().setDrain(true),
+                    txn.timestampMillis());
+        } else {
+            status.getCordonBuilder().setDrain(true);
+        }
         return Outcomes.node(txn.put(drained));
     }
 }

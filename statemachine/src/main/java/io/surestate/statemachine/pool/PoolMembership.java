@@ -1,6 +1,8 @@
 package io.surestate.statemachine.pool;
 
 import io.surestate.api.NodePools;
+import io.surestate.api.node.Closures;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
@@ -74,7 +76,12 @@ public final class PoolMembership {
                 txn.state().node(node.getName()).map(entry -> entry.node().getStatus());
         before.filter(NodeStatus::hasPoolMember).ifPresent(status -> {
             node.getStatusBuilder().setPoolMember(status.getPoolMember());
-            if (status.hasCordon() && !status.getCordon().getAutomatic()) {
+            if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+                status.getClosuresList().stream()
+                        .filter(closure -> closure.getKind() != ClosureKind.CLOSURE_KIND_HEALTH)
+                        .forEach(closure ->
+                                Closures.put(node.getStatusBuilder(), closure.toBuilder(), closure.getSinceMillis()));
+            } else if (status.hasCordon() && !status.getCordon().getAutomatic()) {
                 node.getStatusBuilder().setCordon(status.getCordon());
             }
         });
@@ -97,7 +104,7 @@ public final class PoolMembership {
     private static void join(StateTransaction txn, NodePool pool, Node.Builder node) {
         node.getSpecBuilder().setPool(pool.getName());
         if (!NodePools.isElastic(pool)) {
-            release(node);
+            release(txn, node);
             return;
         }
         PoolMember.Builder member = node.getStatusBuilder().getPoolMemberBuilder();
@@ -115,10 +122,15 @@ public final class PoolMembership {
     }
 
     /** A node that was being switched off stays cordoned, since that call may still take effect. */
-    private static void release(Node.Builder node) {
+    private static void release(StateTransaction txn, Node.Builder node) {
         NodeStatus.Builder status = node.getStatusBuilder().clearPoolMember();
         if (status.getState() == NodeState.NODE_STATE_PLANNED) {
-            status.clearCordon();
+            status.clearCordon().clearClosures();
+        } else if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.find(status, ClosureKind.CLOSURE_KIND_POOL, "").ifPresent(closure -> {
+                Closures.removeIf(status, closure::equals);
+                Closures.put(status, closure.toBuilder().setHandedOver(true), closure.getSinceMillis());
+            });
         } else if (status.hasCordon()) {
             status.getCordonBuilder().clearPool();
         }
@@ -131,7 +143,7 @@ public final class PoolMembership {
         }
         Node.Builder node = entry.node().toBuilder();
         node.getSpecBuilder().clearPool();
-        release(node);
+        release(txn, node);
         txn.put(node);
     }
 

@@ -3,6 +3,9 @@ package io.surestate.statemachine.pool;
 import io.surestate.api.NodePools;
 import io.surestate.api.Roles;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.node.Closures;
+import io.surestate.api.v1.Closure;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ErrorCode;
@@ -137,12 +140,21 @@ public final class ScalePoolHandler {
         if (failed) {
             status.getPoolMemberBuilder().setFailedMillis(Math.max(1, txn.timeMillis()));
         }
-        if (!status.hasCordon() || status.getCordon().getAutomatic()) {
+        String reason = "pool " + pool.getName() + " is switching it off";
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.put(
+                    status,
+                    Closure.newBuilder()
+                            .setKind(ClosureKind.CLOSURE_KIND_POOL)
+                            .setPrincipal(Roles.LEADER)
+                            .setReason(reason),
+                    txn.timestampMillis());
+        } else if (!status.hasCordon() || status.getCordon().getAutomatic()) {
             status.setCordon(Cordon.newBuilder()
                     .setPool(true)
                     .setPrincipal(Roles.LEADER)
                     .setSinceMillis(Math.max(1, txn.timestampMillis()))
-                    .setReason("pool " + pool.getName() + " is switching it off"));
+                    .setReason(reason));
         }
         txn.put(node);
     }
@@ -164,7 +176,11 @@ public final class ScalePoolHandler {
         if (before.hasLabelOverrides()) {
             status.setLabelOverrides(before.getLabelOverrides());
         }
-        if (before.hasCordon() && !before.getCordon().getPool()) {
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.set(status, before.getClosuresList().stream());
+            Closures.remove(status, ClosureKind.CLOSURE_KIND_POOL, "");
+            Closures.remove(status, ClosureKind.CLOSURE_KIND_HEALTH, "");
+        } else if (before.hasCordon() && !before.getCordon().getPool()) {
             status.setCordon(before.getCordon());
         }
         txn.put(enter(txn, node.toBuilder().clearId().setStatus(status), PoolPhase.POOL_PHASE_OFF));

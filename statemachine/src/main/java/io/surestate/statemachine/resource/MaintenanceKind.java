@@ -19,8 +19,8 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.maintenance.MaintenanceBatches;
+import io.surestate.statemachine.maintenance.MaintenanceClosures;
 import io.surestate.statemachine.maintenance.MaintenanceConflicts;
-import io.surestate.statemachine.maintenance.MaintenanceCordons;
 import io.surestate.statemachine.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
@@ -162,6 +162,6 @@ public final class MaintenanceKind extends ResourceKind<Maintenance> {
 
     @Override
     protected void onDelete(StateTransaction txn, Maintenance deleted) {
-        MaintenanceCordons.endAll(txn, deleted);
+        MaintenanceClosures.endAll(txn, deleted);
     }
 }

@@ -2,6 +2,8 @@ package io.surestate.testkit.check;
 
 import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.v1.BatchPhase;
+import io.surestate.api.v1.Closure;
+import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenanceBatch;
 import io.surestate.api.v1.NodeStatus;
@@ -56,13 +58,19 @@ public final class MaintenanceRules {
                 && !(node.cordoned() && node.allocations().isEmpty())) {
             return Optional.of(name + " is repaired while it is open or has allocations");
         }
-        String owner = status.getCordon().getMaintenance();
-        boolean isOut = Optional.ofNullable(all.get(owner)).filter(one -> !Maintenances.isFinished(one)).stream()
+        return status.getClosuresList().stream()
+                .filter(closure ->
+                        closure.getKind() == ClosureKind.CLOSURE_KIND_MAINTENANCE && !closure.getHandedOver())
+                .map(Closure::getOwner)
+                .filter(owner -> !isOut(node, owner, all))
+                .findFirst()
+                .map(owner -> name + " has a closure that maintenance " + owner + " has forgotten");
+    }
+
+    private static boolean isOut(NodeEntry node, String owner, Map<String, Maintenance> all) {
+        return Optional.ofNullable(all.get(owner)).filter(one -> !Maintenances.isFinished(one)).stream()
                 .flatMap(one -> one.getStatus().getBatchesList().stream())
                 .anyMatch(batch -> Maintenances.isUnavailable(batch)
                         && batch.getNodesList().contains(node.node().getName()));
-        return owner.isEmpty() || isOut
-                ? Optional.empty()
-                : Optional.of(name + " has a cordon that maintenance " + owner + " has forgotten");
     }
 }

@@ -59,5 +59,7 @@ public enum SimFeature {
     /** Some jobs of one task write their checkpoints to their node's own disk. */
     LOCAL_CHECKPOINTS,
     /** Borrowers of {@link #GUARANTEES} fill the nodes for long, and the epilogs of some hang. Under {@link #POWER_BUDGET} none does. */
-    SLOW_VICTIMS
+    SLOW_VICTIMS,
+    /** Operators, a program and domains close and open nodes in any order, and health checks fail now and then. */
+    CLOSURES
 }

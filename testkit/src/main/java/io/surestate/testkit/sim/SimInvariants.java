@@ -19,6 +19,7 @@ import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
 import io.surestate.testkit.check.ChannelRules;
 import io.surestate.testkit.check.ClassLimitRules;
+import io.surestate.testkit.check.ClosureRules;
 import io.surestate.testkit.check.DrainRules;
 import io.surestate.testkit.check.ElasticRules;
 import io.surestate.testkit.check.EntryRules;
@@ -64,6 +65,7 @@ final class SimInvariants {
     private final ElasticRules elastic;
     private final ChannelRules channels;
     private final DrainRules drains;
+    private final ClosureRules closures;
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
     private final Map<String, Long> watched = new TreeMap<>();
@@ -79,12 +81,17 @@ final class SimInvariants {
         this.elastic = new ElasticRules(rare -> world.events().count(rare));
         this.services = new ServiceRules(rare -> world.events().count(rare));
         this.drains = new DrainRules(rare -> world.events().count(rare));
+        this.closures = new ClosureRules(rare -> world.events().count(rare));
         this.gates = new GateRules(rare -> world.events().count(rare));
         this.channels = new ChannelRules(rare -> world.events().count(rare));
     }
 
     BudgetRules budgets() {
         return ledger.budgets();
+    }
+
+    ClosureRules closures() {
+        return closures;
     }
 
     AppliedHistory history() {
@@ -157,6 +164,7 @@ final class SimInvariants {
         expectNone(leases.add(entry));
         expectNone(channels.add(entry));
         expectNone(drains.add(entry));
+        expectNone(closures.add(world.oracle().entry(entry.revision()), entry));
         expectNone(gates.add(entry));
         expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));

@@ -2,7 +2,7 @@ package io.surestate.testkit.sim;
 
 import io.surestate.api.Supernodes;
 import io.surestate.api.maintenance.Maintenances;
-import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.MaintenancePhase;
 import io.surestate.api.v1.ResourceRef;
@@ -57,8 +57,7 @@ final class SimMaintenance {
         }
         // The operator sees to the nodes that a maintenance has left cordoned.
         for (NodeEntry node : state.cordonedNodes()) {
-            Cordon cordon = node.node().getStatus().getCordon();
-            if (cordon.getMaintenance().isEmpty() && cordon.getReason().startsWith("maintenance ")) {
+            if (node.node().getStatus().getClosuresList().stream().anyMatch(Closure::getHandedOver)) {
                 ask(Envelope.newBuilder()
                         .setUncordonNode(
                                 UncordonNode.newBuilder().setNode(node.node().getName())));

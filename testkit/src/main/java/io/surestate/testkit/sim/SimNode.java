@@ -9,7 +9,6 @@ import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.fake.SimulatedPower;
-import io.surestate.agent.fake.SimulatedRepairs;
 import io.surestate.agent.hooks.AttachStage;
 import io.surestate.agent.probe.ReadinessStage;
 import io.surestate.agent.stage.TaskRunner;
@@ -31,14 +30,13 @@ final class SimNode {
     /** A machine that was asleep may take this long to kill what outlived its lease. */
     private static final long WAKE_MILLIS = 2L * SimWatchdog.ROUND_MILLIS;
 
-    private static final int REPAIR_FAILS_ONE_IN = 8;
-
     private final String name;
     private final String machine;
     private final SimWorld world;
     private final SimClock clock;
     private final SimHardware hardware;
     private final SimAttachments attachments;
+    private final SimHealth health;
     private Optional<Boot> boot = Optional.empty();
     private Optional<SimAgent> agent = Optional.empty();
     private List<KnownTask> exited = List.of();
@@ -69,6 +67,7 @@ final class SimNode {
         this.world = world;
         this.clock = world.clock();
         this.attachments = new SimAttachments(world);
+        this.health = new SimHealth(world, name);
         this.hardware = new SimHardware(
                 name,
                 world.settings().coresPerAgent(),
@@ -157,6 +156,7 @@ final class SimNode {
     void powerOff() {
         world.events().note("power-off " + machine);
         killAgent();
+        health.powerOff();
         if (world.settings().has(SimFeature.RERUNS)) {
             boot.ifPresent(now -> exited =
                     now.driver.tasks().stream().filter(KnownTask::endedItself).toList());
@@ -191,16 +191,13 @@ final class SimNode {
                                                 .withCaps(power.enforced()))
                                         : Optional.empty(),
                                 new Random(world.random().nextLong()),
-                                repairHook(),
+                                world.settings().has(SimFeature.MAINTENANCE)
+                                                || world.settings().has(SimFeature.CLOSURES)
+                                        ? health
+                                        : NodeHealthService.NONE,
                                 List::of,
                                 ProgressService.NONE),
                         firstOpenMillis)));
-    }
-
-    private NodeHealthService repairHook() {
-        return world.settings().has(SimFeature.MAINTENANCE)
-                ? new SimulatedRepairs(() -> !world.faults().over() && random(REPAIR_FAILS_ONE_IN) == 0)
-                : NodeHealthService.NONE;
     }
 
     private TaskRunner runner(Boot now, SimPower power) {

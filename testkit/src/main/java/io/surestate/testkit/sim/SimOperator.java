@@ -1,5 +1,8 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.api.node.Closures;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.NodeState;
 import io.surestate.log.v1.ChangeCordons;
@@ -45,8 +48,7 @@ final class SimOperator {
             if (!faults.over()) {
                 act();
             } else {
-                client.look(state -> state.cordonedNodes()
-                        .forEach(entry -> uncordon(entry.node().getName(), entry.draining())));
+                client.look(state -> state.cordonedNodes().forEach(this::open));
                 if (!unfenced.isEmpty()) {
                     client.look(this::fenceAgain);
                 }
@@ -106,7 +108,7 @@ final class SimOperator {
             return;
         }
         if (entry.cordoned() && world.random().nextInt(3) > 0) {
-            uncordon(name, entry.draining());
+            open(entry);
             return;
         }
         boolean drain = world.random().nextInt(3) > 0;
@@ -131,7 +133,8 @@ final class SimOperator {
                 .filter(node -> node.getSpec()
                         .getDomainsList()
                         .equals(member.node().getSpec().getDomainsList()))
-                .forEach(node -> change.addNodes(node.getName()));
+                .forEach(node -> change.addNodes(node.getName())
+                        .addOwners("domain=" + DomainNames.text(node.getSpec().getDomainsList())));
         if (member.cordoned()) {
             change.getUncordonBuilder().setDrain(member.draining());
         } else {
@@ -143,12 +146,22 @@ final class SimOperator {
                 done -> world.events().count("domain-cordons"));
     }
 
-    private void uncordon(String name, boolean drains) {
-        world.events().note("uncordon " + name);
-        client.ask(
-                Envelope.newBuilder()
-                        .setUncordonNode(UncordonNode.newBuilder().setNode(name).setDrain(drains)),
-                done -> world.events().count("uncordoned"));
+    /** Removes the closures that were asked for. A node without any is uncordoned by name. */
+    private void open(NodeEntry entry) {
+        String name = entry.node().getName();
+        List<Closure> requested = entry.node().getStatus().getClosuresList().stream()
+                .filter(closure -> closure.getKind() == Closures.kindOf(closure.getOwner()))
+                .toList();
+        for (Closure closure : requested.isEmpty() ? List.of(Closure.getDefaultInstance()) : requested) {
+            world.events().note("uncordon " + name);
+            client.ask(
+                    Envelope.newBuilder()
+                            .setUncordonNode(UncordonNode.newBuilder()
+                                    .setNode(name)
+                                    .setOwner(closure.getOwner())
+                                    .setDrain(closure.getDrain())),
+                    done -> world.events().count("uncordoned"));
+        }
     }
 
     private void fenceOne(ClusterState state) {

@@ -131,6 +131,9 @@ public final class Simulation {
         if (settings.has(SimFeature.MAINTENANCE)) {
             new SimMaintenance(world).begin();
         }
+        if (settings.has(SimFeature.CLOSURES)) {
+            new SimClosures(world).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());

@@ -122,6 +122,30 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void noOrderOfCommandsOpensANodeOrCompletesAnUpdateThatFailed() {
+        Set<String> seen = new TreeSet<>();
+        Seeds.parse(System.getProperty("closureSeeds", "1-12"))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.CLOSURES,
+                                SimFeature.MAINTENANCE,
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.FEW_DOMAINS,
+                                SimFeature.NODE_POOL))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen)
+                .contains(
+                        "three-closures",
+                        "handed-over",
+                        "hook-cut-off",
+                        "MAINTENANCE_PHASE_FAILED",
+                        "MAINTENANCE_PHASE_COMPLETED");
+    }
+
+    @Test
+    @Tag("simulation")
     void maintenancesFinishWhileWallClocksAreSet() {
         LongStream.rangeClosed(1, 4)
                 .mapToObj(seed ->

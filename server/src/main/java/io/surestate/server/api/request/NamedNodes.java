@@ -31,7 +31,7 @@ public final class NamedNodes {
     }
 
     /** Returns each name once. Of a domain it takes the members that pass the filter. */
-    public List<String> resolve(List<String> words, Predicate<Node> filter) {
+    private List<String> resolve(List<String> words, Predicate<Node> filter) {
         Problems.range("nodes", words.size(), 1, NodeLimits.NODES_MAX);
         return words.stream()
                 .distinct()

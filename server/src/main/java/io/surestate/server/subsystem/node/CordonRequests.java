@@ -37,6 +37,7 @@ record CordonRequests(Mutations mutations) {
         checkNode(request.getName(), request.getExpectedEpoch());
         CordonNode.Builder command = admit(request.getReason(), request.getDrain(), request.getDeadlineAfterMillis())
                 .setNode(request.getName())
+                .setOwner(program(request.getOwner()))
                 .setExpectedEpoch(request.getExpectedEpoch());
         return mutations.submit(new Mutations.Mutation<>(
                 NodesGrpc.getCordonNodeMethod(),
@@ -55,6 +56,7 @@ record CordonRequests(Mutations mutations) {
         UncordonNode.Builder command = UncordonNode.newBuilder()
                 .setNode(request.getName())
                 .setDrain(request.getDrain())
+                .setOwner(owner(request.getOwner()))
                 .setExpectedEpoch(request.getExpectedEpoch());
         return mutations.submit(new Mutations.Mutation<>(
                 NodesGrpc.getUncordonNodeMethod(),
@@ -71,14 +73,26 @@ record CordonRequests(Mutations mutations) {
         ChangeCordons change = ChangeCordons.newBuilder()
                 .setCordon(admit(request.getReason(), request.getDrain(), request.getDeadlineAfterMillis()))
                 .build();
-        return submit(NodesGrpc.getCordonNodesMethod(), request, request.getHeader(), request.getNodesList(), change);
+        return submit(
+                NodesGrpc.getCordonNodesMethod(),
+                request,
+                request.getHeader(),
+                request.getNodesList(),
+                program(request.getOwner()),
+                change);
     }
 
     CompletableFuture<CordonNodesResponse> uncordonAll(UncordonNodesRequest request) {
         ChangeCordons change = ChangeCordons.newBuilder()
                 .setUncordon(UncordonNode.newBuilder().setDrain(request.getDrain()))
                 .build();
-        return submit(NodesGrpc.getUncordonNodesMethod(), request, request.getHeader(), request.getNodesList(), change);
+        return submit(
+                NodesGrpc.getUncordonNodesMethod(),
+                request,
+                request.getHeader(),
+                request.getNodesList(),
+                owner(request.getOwner()),
+                change);
     }
 
     private <Q extends Message> CompletableFuture<CordonNodesResponse> submit(
@@ -86,20 +100,38 @@ record CordonRequests(Mutations mutations) {
             Q request,
             RequestHeader header,
             List<String> words,
+            String owner,
             ChangeCordons change) {
         String tenant = Authorizer.tenant(header.getTenant());
         words.stream()
                 .filter(word -> !DomainNames.isDomain(word))
                 .forEach(name -> Problems.require(Names.subdomainProblem("nodes", name)));
-        return mutations.submit(method, request, view -> !NamedNodes.hasDomain(words), view -> {
-            List<String> nodes = new NamedNodes(view.state()).resolve(words, DomainNames::takesCordon);
-            return new Mutations.Mutation<>(
-                    method,
-                    request,
-                    tenant,
-                    Envelope.newBuilder().setChangeCordons(change.toBuilder().addAllNodes(nodes)),
-                    CordonRequests::reply);
-        });
+        if (!owner.isEmpty() && NamedNodes.hasDomain(words)) {
+            throw Problems.invalid(Names.message("owner", owner, "none with a domain, which owns its closures"));
+        }
+        return mutations.submit(
+                method,
+                request,
+                view -> !NamedNodes.hasDomain(words),
+                view -> new Mutations.Mutation<>(
+                        method,
+                        request,
+                        tenant,
+                        Envelope.newBuilder()
+                                .setChangeCordons(ClosureTargets.addTo(change.toBuilder(), view.state(), words, owner)),
+                        CordonRequests::reply));
+    }
+
+    private static String program(String owner) {
+        if (!owner.isEmpty()) {
+            Problems.require(Names.labelProblem("owner", owner));
+        }
+        return owner;
+    }
+
+    private static String owner(String owner) {
+        Problems.length("owner", owner, ApiLimits.REASON_CHARS_MAX);
+        return DomainNames.isDomain(owner) ? owner : program(owner);
     }
 
     private static CordonNodesResponse reply(CommandOutcome done) {

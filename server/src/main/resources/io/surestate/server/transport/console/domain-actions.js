@@ -11,8 +11,10 @@ const WINDOW = [
 
 /** @param {string} subject names the domain @param {import('./store.js').FabricNode[]} members */
 export function domainActions(path, subject, members) {
-  const named = (selects) => members.filter(({ status }) => selects(status.cordon)).map((node) => node.name);
-  const drained = named((cordon) => cordon?.drain && !cordon.pool);
+  // Below feature level 14 a node has only its cordon. A domain's path may have changed since its drain, but not its level.
+  const level = (text) => text.slice(text.lastIndexOf('/') + 1, text.lastIndexOf('='));
+  const drained = members.filter(({ status: { closures, cordon } }) =>
+    closures?.some(({ kind, owner, drain }) => drain && kind === 'DOMAIN' && level(owner) === level(path)) ?? cordon?.drain);
   const reservation = ({ start, tenants, ...window }) =>
     ({ ...window, nodes: [path], start: start && new Date(start).toISOString(), tenants: tenants?.split(/[\s,]+/).filter(Boolean) });
   return [
@@ -23,8 +25,8 @@ export function domainActions(path, subject, members) {
       body: (values) => ({ resources: [{ reservation: reservation(values), expectedRevision: 0 }] }),
     },
     drained.length > 0 && {
-      label: 'Undrain', subject, route: 'nodes:undrain', body: { nodes: drained },
-      effect: `Jobs can be placed on its ${plural(drained.length, 'drained node')} again.`,
+      label: 'Undrain', subject, route: 'nodes:undrain', body: { nodes: [path] },
+      effect: `Jobs can be placed on its ${plural(drained.length, 'drained node')} again, except those that something else keeps closed.`,
     },
     drained.length < members.length && {
       label: 'Drain', subject, route: 'nodes:drain', body: { nodes: [path] }, reason: true, fields: [DEADLINE], danger: true,

@@ -3,6 +3,9 @@ import { sentence } from './format.js';
 
 /** @typedef {{severity: 'CRITICAL' | 'WARNING', condition: string, detail?: string, since?: string}} Condition */
 
+/** Below feature level 14 a node has only its cordon. */
+export const closuresOf = ({ closures, cordon }) => closures ?? (cordon ? [{ ...cordon, kind: cordon.automatic ? 'HEALTH' : 'OPERATOR' }] : []);
+
 /** One constant for a badge. */
 export function nodeState({ state, cordon, poolMember }) {
   if (poolMember && poolMember.phase !== 'ON') return poolMember.phase;
@@ -16,7 +19,7 @@ export const isDown = (status) => ['LOST', 'SUSPECTED'].includes(nodeState(statu
 /** A node that its pool switches off has no conditions. @returns {Condition[]} */
 export function conditionsOf(status) {
   if (status.poolMember && status.poolMember.phase !== 'ON') return [];
-  const { state, cordon } = status;
+  const { state } = status;
   const entry = (severity, condition, detail, since) => ({ severity, condition, detail, since });
   return [
     (state === 'LOST' || state === 'SUSPECTED') && entry('CRITICAL', sentence(`NODE_${state}`), status.reason, status.suspected),
@@ -24,7 +27,8 @@ export function conditionsOf(status) {
     status.quarantined?.map(({ ordinal, reason, since }) => entry('WARNING', 'Device quarantined', `device ${ordinal}: ${reason}`, since)),
     status.health?.failures?.map(({ hook, name, reason }) => entry('WARNING', `${sentence(hook)} failed`, [name, reason].filter(Boolean).join(': '))),
     status.conditions?.map(({ name, reason, since }) => entry('WARNING', name, reason, since)),
-    cordon && entry('WARNING', cordon.drain ? 'Draining' : 'Cordoned', cordon.reason, cordon.since),
+    closuresOf(status).map(({ kind, owner, drain, reason, since }) =>
+      entry('WARNING', drain ? 'Draining' : 'Cordoned', [kind !== 'MAINTENANCE' && owner, reason].filter(Boolean).join(': '), since)),
   ].flat().filter(Boolean);
 }
 

@@ -6,7 +6,7 @@ import {
 import { shareOf } from './fabric-model.js';
 import { bytes, count, pathOf, percent, watts } from './format.js';
 import { nodeCharts } from './node-charts.js';
-import { conditionsOf, nodeState } from './node-health.js';
+import { closuresOf, conditionsOf, nodeState } from './node-health.js';
 import { quantity } from './quantity.js';
 import { capacity, claimed } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
@@ -83,13 +83,16 @@ export function nodeView(context) {
   ];
 }
 
-function nodeActions({ name, status: { cordon } }) {
+function nodeActions({ name, status }) {
   const action = (label, effect, more) =>
     ({ label, effect, subject: `node ${name}`, route: path`nodes/${name}:${label.toLowerCase()}`, ...more });
+  const closures = closuresOf(status);
+  const own = closures.find(({ kind, owner }) => kind === 'OPERATOR' && !owner);
+  const opens = own || closures.some(({ kind, handedOver }) => handedOver || kind === 'HEALTH');
   return [
-    !cordon && action('Cordon', 'Nothing new is placed on it. What runs there goes on.', { reason: true }),
-    cordon && action(cordon.drain ? 'Undrain' : 'Uncordon', 'Jobs can be placed on it again.'),
-    !cordon?.drain && action('Drain', 'It is cordoned, and its jobs are stopped and restarted on other nodes.', { reason: true, danger: true }),
+    !own && action('Cordon', 'Nothing new is placed on it. What runs there goes on.', { reason: true }),
+    opens && action(own?.drain ? 'Undrain' : 'Uncordon', 'Jobs can be placed on it again, unless something else keeps it closed.'),
+    !own?.drain && action('Drain', 'It is cordoned, and its jobs are stopped and restarted on other nodes.', { reason: true, danger: true }),
   ].filter(Boolean);
 }
 
