@@ -6,6 +6,7 @@ import io.surestate.api.Tees;
 import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.Closures;
 import io.surestate.api.node.DomainNames;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.AttestationVerdict;
 import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.DrainWait;
@@ -156,7 +157,7 @@ public final class NodeGet extends ClusterCommand {
                         "Condition:",
                         condition.getName() + ", " + ages.since(condition.getSinceMillis()) + " ago: "
                                 + domains.names().in(condition.getReason())));
-        closures(table, node, ages);
+        closures(table, node, ages, domains.names());
         health(table, node.getStatus().getHealth(), ages);
         if (node.getStatus().hasAttestation()) {
             attestation(table, node.getStatus().getAttestation(), ages);
@@ -229,14 +230,14 @@ public final class NodeGet extends ClusterCommand {
                 .pair("TCB:", verdict.getTcb());
     }
 
-    private static void closures(Table table, Node node, Ages ages) {
+    private static void closures(Table table, Node node, Ages ages, ShortNames names) {
         for (Closure closure : Closures.of(node.getStatus())) {
             String deadline = ages.until(closure.getDeadlineMillis());
             table.row(
                     closure.getDrain() ? "Draining:" : "Cordoned:",
-                    "for " + ages.since(closure.getSinceMillis()) + ", " + ClosureText.origin(closure)
+                    "for " + ages.since(closure.getSinceMillis()) + ", " + names.in(ClosureText.origin(closure))
                             + (deadline.isEmpty() ? "" : "; deadline " + deadline)
-                            + "; until " + ClosureText.end(closure, node.getStatus(), node.getName()));
+                            + "; until " + names.in(ClosureText.end(closure, node.getStatus(), node.getName())));
         }
     }
 }

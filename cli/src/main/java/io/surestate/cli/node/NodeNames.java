@@ -1,10 +1,13 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.node.ClosureText;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.command.CliContext;
 import io.surestate.command.cluster.CordonChange;
+import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -56,8 +59,19 @@ final class NodeNames {
                         found.named().stream(), found.members().stream().map(Node::getName))
                 .distinct()
                 .toList();
-        change.ownedBy(owner).apply(session, words, names, mutation.requestId(), listener);
+        change.ownedBy(storedOwner(session)).apply(session, words, names, mutation.requestId(), listener);
         return names;
+    }
+
+    /** A closure has the path of its domain, in which an NVLink domain has its id. That of a domain that is gone stands for itself. */
+    private String storedOwner(Session session) {
+        String path = DomainNames.isDomain(owner) ? domains(session).path(owner) : "";
+        return path.isEmpty() ? owner : path;
+    }
+
+    private static DomainNames domains(Session session) {
+        return new DomainNames(
+                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList());
     }
 
     /** Below feature level 14 a node has one cordon, so the change of a domain must leave out those that are a node's own. */
@@ -117,16 +131,20 @@ final class NodeNames {
         Map<String, NodeStatus> before = new HashMap<>();
         found.members().forEach(node -> before.put(node.getName(), node.getStatus()));
         found.named().forEach(node -> CordonChange.status(session, node).ifPresent(status -> before.put(node, status)));
+        boolean namesDomains = before.values().stream()
+                .flatMap(status -> status.getClosuresList().stream())
+                .anyMatch(closure -> DomainNames.isDomain(closure.getOwner()));
+        ShortNames names = namesDomains ? domains(session).shortNames() : ShortNames.NONE;
         changeAndReport(
                 context,
                 session,
                 found,
                 CordonChange.open(drain),
-                (node, status) -> result(
+                (node, status) -> names.in(result(
                                 found.members().isEmpty() ? node : "NODE",
                                 status,
                                 drain,
-                                !drain && owner.isEmpty() && found.named().contains(node))
+                                !drain && owner.isEmpty() && found.named().contains(node)))
                         + EndedProbations.between(before.getOrDefault(node, status), status));
     }
 

@@ -13,6 +13,7 @@ import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.log.v1.AdvanceMaintenance;
+import io.surestate.log.v1.ClaimTurns;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
@@ -78,6 +79,32 @@ class EmptyingTest {
                 .extracting(
                         rack -> rack.getDue().getReason() + " " + rack.getDue().getFromMillis())
                 .containsExactly("update " + START, "update " + (START + HOUR), " 0");
+    }
+
+    @Test
+    void aTurnCordonsItsRackOnlyOnceItIsTaken() {
+        occupy(2 * HOUR, 9 * HOUR, 9 * HOUR);
+        racks.start(any -> {});
+        Job.Builder job = on("a1", "external", HOUR);
+        job.getSpecBuilder().setScheduler("mine");
+        String uid = test.cluster.submit(job.build()).getUid();
+        test.cluster.apply(Envelope.newBuilder()
+                .setClaimTurns(ClaimTurns.newBuilder().setScheduler("mine").addClaim(uid)));
+
+        racks.step();
+        assertThat(test.state()
+                        .job(uid)
+                        .orElseThrow()
+                        .job()
+                        .getStatus()
+                        .getTurn()
+                        .getHold())
+                .isNotEmpty();
+        assertThat(racks.cordoned()).isEmpty();
+
+        test.cluster.takeTurn(uid);
+        racks.step();
+        assertThat(racks.cordoned()).containsExactly("a0", "a1");
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.surestate.slurm.control;
 import io.surestate.api.Names;
 import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.Closures;
+import io.surestate.api.node.DomainNames;
+import io.surestate.api.node.ShortNames;
 import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Node;
 import io.surestate.command.CliException;
@@ -71,12 +73,14 @@ public record NodeControl(Connection connection) {
         List<String> names = nodes.stream().map(Node::getName).toList();
         CordonChange.open(false).apply(session, names, "", Optional.empty());
         Set<String> resumed = Set.copyOf(names);
-        return NodeLists.all(session).stream()
-                .map(NodeLists.Entry::node)
+        List<Node> all =
+                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
+        ShortNames domains = new DomainNames(all).shortNames();
+        return all.stream()
                 .filter(node ->
                         resumed.contains(node.getName()) && node.getStatus().hasCordon())
-                .map(node ->
-                        node.getName() + " stays drained until " + ClosureText.ends(node.getStatus(), node.getName()))
+                .map(node -> node.getName() + " stays drained until "
+                        + domains.in(ClosureText.ends(node.getStatus(), node.getName())))
                 .toList();
     }
 

@@ -6,18 +6,25 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.UncordonNode;
 import java.util.List;
 
-/** Closes and opens nodes for several owners, who do not look at a node first. Not thread-safe. */
+/** Closes and opens nodes for several owners, who do not look at a node first, and cuts the power during repairs. Not thread-safe. */
 record SimClosures(SimWorld world) {
     private static final List<String> OWNERS = List.of("", Closures.KUBERNETES, "rack=a", "hall=east");
     private static final int PAUSE_MILLIS = 600;
     private static final int CLOSES_ONE_IN = 6;
+    private static final int CRASHES_ONE_IN = 3;
 
     /** The {@link SimOperator} removes what is left when the faults are over. */
     void begin() {
         if (world.faults().over()) {
             return;
         }
-        String node = world.pick(world.nodes()).name();
+        SimNode machine = world.pick(world.nodes());
+        if (machine.isInRepair() && world.random().nextInt(CRASHES_ONE_IN) == 0) {
+            machine.powerOff();
+            world.events()
+                    .after(world.faults().someTime(), "", () -> world.faults().bringBack(machine));
+        }
+        String node = machine.name();
         String owner = world.pick(OWNERS);
         boolean drain = world.random().nextBoolean();
         Envelope.Builder command = world.random().nextInt(CLOSES_ONE_IN) == 0

@@ -53,6 +53,10 @@ final class SimHealth implements NodeHealthService {
         }
     }
 
+    boolean isInRepair() {
+        return running != 0;
+    }
+
     /** A hook that runs in this moment leaves no result. */
     void powerOff() {
         if (running != 0) {

@@ -102,6 +102,10 @@ final class SimNode {
         return boot.isPresent();
     }
 
+    boolean isInRepair() {
+        return health.isInRepair();
+    }
+
     boolean agentRuns() {
         return agent.isPresent();
     }

@@ -158,6 +158,19 @@ final class Mutants {
                                         "if (node.ready() && node.cordoned()) {",
                                         "if (node.ready() && node.schedulable() && !node.ready()) {"))),
                 new Mutant(
+                        "an undrain removes the closures of others",
+                        ClosureTrial.class,
+                        1,
+                        List.of(core(
+                                "node.CordonHandler",
+                                "closure -> acknowledges && closure.getHandedOver()",
+                                "closure -> closure.getDrain() || (acknowledges && closure.getHandedOver())"))),
+                new Mutant(
+                        "a failed hook counts as an update",
+                        ClosureTrial.class,
+                        1,
+                        List.of(core("health.HealthEdit", ".setError(error)", ".clearError()"))),
+                new Mutant(
                         "a gang that moves is promised places that are taken",
                         StaleMoveTrial.class,
                         0,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.http.Http;
@@ -104,6 +105,58 @@ class RackOperationTest {
         assertThat(ssctl.succeed("node undrain --domain r1,nvl-fake-00018"))
                 .startsWith("r1,nvl-fake-00018 (36 nodes) is no longer drained")
                 .hasLineCount(1);
+    }
+
+    private List<String> cordoned() {
+        return racks.nodes().stream()
+                .filter(node -> node.getStatus().hasCordon())
+                .map(Node::getName)
+                .toList();
+    }
+
+    @Test
+    void eachOwnerRemovesOnlyItsOwnClosure() {
+        ssctl.succeed("node cordon fake-00001 --reason gpu");
+        ssctl.succeed("node drain fake-00002 --owner burn-in --reason test");
+        ssctl.succeed("node drain --domain r1 --reason firmware");
+
+        assertThat(ssctl.succeed("get node fake-00001"))
+                .containsPattern("Cordoned: .*: gpu; until ssctl node uncordon fake-00001\n")
+                .containsPattern(
+                        "Draining: .* with nvlink=r1: firmware; until ssctl node undrain --domain nvlink=r1\n");
+        assertThat(ssctl.succeed("slurm scontrol show node fake-00001")).contains("Reason=gpu; firmware");
+        assertThat(ssctl.run("slurm scontrol update NodeName=fake-00004 State=RESUME")
+                        .err())
+                .contains("fake-00004 stays drained until ssctl node undrain --domain ");
+        assertThat(ssctl.succeed("node undrain fake-00005")).contains("stays cordoned until");
+        assertThat(ssctl.succeed("node undrain fake-00006 --owner nvlink=r1")).contains("is no longer drained");
+        assertThat(cordoned()).hasSize(TRAYS - 1);
+
+        assertThat(ssctl.succeed("node undrain --domain r1"))
+                .contains("fake-00001 stays cordoned until ssctl node uncordon NODE (gpu)");
+        assertThat(cordoned()).containsExactly("fake-00001", "fake-00002");
+        ssctl.succeed("node undrain fake-00002 --owner burn-in");
+        ssctl.succeed("slurm scontrol update NodeName=fake-00001 State=RESUME");
+        assertThat(cordoned()).isEmpty();
+    }
+
+    @Test
+    void theDrainOfADomainEndsAfterItsNodesHaveChangedTheirClique() throws IOException {
+        String before = SimulatedRacks.domain(racks.nodes().get(0));
+        for (int moved : List.of(2, TRAYS)) {
+            ssctl.succeed("node drain --domain-of fake-00017");
+            for (int tray = 0; tray < moved; tray++) {
+                racks.set(tray, "clique " + moved);
+            }
+            eventually(() -> assertThat(racks.nodes().subList(0, moved))
+                    .extracting(SimulatedRacks::domain)
+                    .doesNotContain(before)
+                    .allMatch(domain -> domain.endsWith("." + moved)));
+
+            ssctl.succeed("node undrain --domain-of fake-00017");
+
+            assertThat(cordoned()).isEmpty();
+        }
     }
 
     @Test
