@@ -59,7 +59,7 @@ public final class TestCluster {
     public final List<List<String>> preemptions = new ArrayList<>();
 
     /** Sees each plan before it is committed. */
-    Consumer<Plan> observer = plan -> {};
+    public Consumer<Plan> observer = plan -> {};
 
     private final VirtualScheduler scheduler;
     private final Map<String, Long> runTimes = new HashMap<>();

@@ -21,7 +21,10 @@ import io.surestate.log.v1.UncordonNode;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.cluster.claim.BackfillReservations;
 import io.surestate.scheduler.summary.DomainSummaries;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -87,23 +90,27 @@ class EmptyingTest {
         racks.start(any -> {});
         Job.Builder job = on("a1", "external", HOUR);
         job.getSpecBuilder().setScheduler("mine");
-        String uid = test.cluster.submit(job.build()).getUid();
+        test.submit(job);
         test.cluster.apply(Envelope.newBuilder()
-                .setClaimTurns(ClaimTurns.newBuilder().setScheduler("mine").addClaim(uid)));
+                .setPrincipal("platform")
+                .setClaimTurns(ClaimTurns.newBuilder()
+                        .setScheduler("mine")
+                        .addClaim(test.live("external").getUid())));
+        List<ClusterState> granted = new ArrayList<>();
+        test.observer = plan -> {
+            VirtualCluster slow = VirtualCluster.of(test.state());
+            slow.commit(plan);
+            granted.add(slow.state());
+        };
 
         racks.step();
-        assertThat(test.state()
-                        .job(uid)
-                        .orElseThrow()
-                        .job()
-                        .getStatus()
-                        .getTurn()
-                        .getHold())
-                .isNotEmpty();
-        assertThat(racks.cordoned()).isEmpty();
 
-        test.cluster.takeTurn(uid);
-        racks.step();
+        assertThat(granted).singleElement().satisfies(state -> {
+            assertThat(state.holds()).hasSize(1);
+            assertThat(MaintenancePlanner.plan(state, test.now()))
+                    .flatExtracting(AdvanceMaintenance::getCordonsList)
+                    .isEmpty();
+        });
         assertThat(racks.cordoned()).containsExactly("a0", "a1");
     }
 
