@@ -252,14 +252,28 @@ class OperatorIT {
                 "{clusterName: main, groups: [{name: main, command: [sleep, '3000'], nodeSelector: [name=gpu-1]}]}");
         eventually().until(() -> job("pinned").getTasks(0).getState() == TaskState.TASK_STATE_RUNNING);
 
+        admin.call(
+                NodesGrpc.getCordonNodeMethod(),
+                CordonNodeRequest.newBuilder().setName("gpu-1").setReason("fan").build(),
+                TIMEOUT);
         assertThatThrownBy(() -> site.kubectl("drain gpu-1 --ignore-daemonsets --timeout=8s"))
                 .hasMessageContaining("disruption budget");
         eventually().until(() -> node("gpu-1").getStatus().getCordon().getDrain());
         site.kubectl("delete surestatejob pinned");
         assertThat(site.kubectl("drain gpu-1 --ignore-daemonsets --timeout=3m")).contains("node/gpu-1 drained");
 
+        eventually()
+                .until(() -> closures("gpu-1")
+                        .matches("cordoned by .*: fan\ndrained by .* for kubernetes: drained in Kubernetes"));
+
         site.kubectl("uncordon gpu-1");
-        eventually().until(() -> !node("gpu-1").getStatus().hasCordon());
+        eventually().until(() -> closures("gpu-1").matches("cordoned by .*: fan"));
+        admin.call(
+                NodesGrpc.getUncordonNodeMethod(),
+                UncordonNodeRequest.newBuilder().setName("gpu-1").build(),
+                TIMEOUT);
+        assertThat(node("gpu-1").getStatus().hasCordon()).isFalse();
+        eventually().until(() -> closures("gpu-1").isEmpty());
     }
 
     @Test
@@ -482,6 +496,17 @@ class OperatorIT {
         eventually().untilAsserted(() -> assertThat(steps).anyMatch(line -> line.endsWith(step)));
         eventually().until(() -> voters().size() == 3);
         site.awaitReason("Ready", "Reconciled");
+    }
+
+    private String closures(String node) {
+        return site.plane
+                .client()
+                .nodes()
+                .withName(node)
+                .require()
+                .getMetadata()
+                .getAnnotations()
+                .getOrDefault("surestate.io/closures", "");
     }
 
     private boolean unschedulable(String node) {

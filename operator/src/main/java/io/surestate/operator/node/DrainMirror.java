@@ -1,5 +1,7 @@
 package io.surestate.operator.node;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,6 +25,9 @@ import org.slf4j.LoggerFactory;
 record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
     /** Annotation of a node that the operator has cordoned. */
     static final String CORDONED = "surestate.io/cordoned";
+
+    /** This annotation has a line for each closure of the node in Surestate. */
+    private static final String CLOSURES = "surestate.io/closures";
 
     private static final Logger LOG = LoggerFactory.getLogger(DrainMirror.class);
     private static final Set<String> STAYING_OWNERS = Set.of("DaemonSet", "Node", "SurestateCluster");
@@ -48,6 +53,15 @@ record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
                             .inNamespace(pod.getMetadata().getNamespace())
                             .withName(pod.getMetadata().getName())
                             .evict());
+        }
+        showClosures(node.get(), rules.closures());
+    }
+
+    private void showClosures(Node node, String closures) {
+        if (!closures.equals(Metadata.annotation(node, CLOSURES))) {
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.withObject("/metadata/annotations").put(CLOSURES, closures.isEmpty() ? null : closures);
+            kubernetes.resource(node).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
         }
     }
 

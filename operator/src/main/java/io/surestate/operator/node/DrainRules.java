@@ -1,11 +1,14 @@
 package io.surestate.operator.node;
 
+import io.surestate.api.Names;
+import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.Closures;
 import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.operator.access.RegisteredNodes.RegisteredNode;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What follows for one node from its state in both systems. A drain ends only in the system in which it began, and the
@@ -47,6 +50,16 @@ record DrainRules(
         return registered
                 .map(node -> node.status().getCordon().getDrain() && node.allocations() == 0 && !endDrain())
                 .orElse(kubernetesDrains());
+    }
+
+    /** Describes each closure of the node in Surestate in a line, until the node has left the cluster. */
+    String closures() {
+        return leaving && drained()
+                ? ""
+                : Closures.of(status()).stream()
+                        .map(closure -> (closure.getDrain() ? "drained " : "cordoned ")
+                                + Names.printable(ClosureText.origin(closure)))
+                        .collect(Collectors.joining("\n"));
     }
 
     private boolean hasOwnDrain() {

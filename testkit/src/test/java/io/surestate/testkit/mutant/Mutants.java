@@ -182,7 +182,7 @@ final class Mutants {
                                         "nominated ? node.capacity() : node.free()"))),
                 new Mutant(
                         "a hold never ends by itself",
-                        3,
+                        2,
                         List.of(core(
                                 "ledger.Holds",
                                 "expire(txn, hold);\n            } else {",

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
+import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.NodeState;
@@ -175,13 +176,24 @@ class ReleasedDataTest {
                     .content()
                     .contains("Reattached to the task")
                     .doesNotContain("Corrupt journal");
+            List<Cordon> cordons = cordons(api);
             assertThat(ssctl("cluster", "level", "--raise")).isEqualTo("feature level: " + FeatureLevels.NEWEST + "\n");
+            assertThat(cordons(api)).isEqualTo(cordons);
+            assertThat(api.nodes().getNodesList())
+                    .allMatch(node ->
+                            node.getStatus().hasCordon() == (node.getStatus().getClosuresCount() > 0));
             if (data.hasResources()) {
                 assertJobGetsItsSecretAndUpload(api);
                 servers.stop(0);
                 assertAdminSeesObjectsAsBefore();
             }
         }
+    }
+
+    private static List<Cordon> cordons(Api api) {
+        return api.nodes().getNodesList().stream()
+                .map(node -> node.getStatus().getCordon())
+                .toList();
     }
 
     private void assertJobGetsItsSecretAndUpload(Api api) {

@@ -178,6 +178,8 @@ class RollingUpgradeTest {
         codes.put("job run --name NAME --no-requeue --domain-wait 1m --hold -- true", 0);
         codes.put("node cordon n1 --reason NAME", 0);
         codes.put("node uncordon n1", 0);
+        codes.put("node cordon n1 absent --owner NAME", 1);
+        codes.put("node uncordon n1 --owner NAME", 0);
         codes.put("job cancel NAME", 0);
         codes.put("delete queuesettings cluster", 0);
         assertExitCodes(layout, name, codes);
