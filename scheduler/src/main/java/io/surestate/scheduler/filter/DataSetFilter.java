@@ -4,14 +4,11 @@ import io.surestate.api.Words;
 import io.surestate.api.v1.DataSetSize;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.statemachine.state.DataSetRooms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -28,37 +25,6 @@ public record DataSetFilter(Set<String> ofAll, Map<String, List<String>> selecto
 
     /** Holds the ids of one group's data sets, which may be none. */
     public record Need(String group, List<String> ids) {}
-
-    /** Data sets that fit nowhere exclude no node. A node then measures them again, and the job fails if they are still too large. */
-    public static DataSetFilter of(DataSetRooms rooms, List<Need> needs) {
-        if (needs.isEmpty() || needs.stream().anyMatch(need -> !need.ids().isEmpty() && rooms.fitNowhere(need.ids()))) {
-            return NONE;
-        }
-        Map<String, Set<String>> byGroup = new TreeMap<>();
-        Set<String> ofAny = new TreeSet<>();
-        DataSetSize largest = DataSetSize.getDefaultInstance();
-        for (Need need : needs) {
-            Set<String> lacking = rooms.lacking(need.ids());
-            byGroup.put(need.group(), lacking);
-            ofAny.addAll(lacking);
-            DataSetSize size = rooms.sizeOf(need.ids());
-            largest = size.getBytes() > largest.getBytes() ? size : largest;
-        }
-        Set<String> ofAll = new TreeSet<>(ofAny);
-        byGroup.values().forEach(ofAll::retainAll);
-        Map<String, List<String>> selectors = new TreeMap<>();
-        byGroup.forEach((group, lacking) -> {
-            if (lacking.size() > ofAll.size()) {
-                selectors.put(
-                        group,
-                        lacking.stream()
-                                .filter(node -> !ofAll.contains(node))
-                                .map(node -> "name!=" + node)
-                                .toList());
-            }
-        });
-        return ofAny.isEmpty() ? NONE : new DataSetFilter(ofAll, selectors, ofAny.size(), largest);
-    }
 
     public boolean isActive() {
         return nodes > 0;

@@ -5,6 +5,7 @@ import io.surestate.api.task.DataSets;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.CheckpointLocation;
 import io.surestate.api.v1.CheckpointPolicy;
+import io.surestate.api.v1.DataSetSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.filter.DataSetFilter;
@@ -112,7 +113,38 @@ public final class FileSystems {
         if (roomFilters.size() >= ROOM_FILTERS_MAX) {
             roomFilters.clear();
         }
-        return roomFilters.computeIfAbsent(needs, first -> DataSetFilter.of(rooms, first));
+        return roomFilters.computeIfAbsent(needs, this::newRoomFilter);
+    }
+
+    /** Data sets that fit nowhere exclude no node. A node then measures them again, and the job fails if they are still too large. */
+    private DataSetFilter newRoomFilter(List<DataSetFilter.Need> needs) {
+        if (needs.isEmpty() || needs.stream().anyMatch(need -> !need.ids().isEmpty() && rooms.fitNowhere(need.ids()))) {
+            return DataSetFilter.NONE;
+        }
+        Map<String, Set<String>> byGroup = new TreeMap<>();
+        Set<String> ofAny = new TreeSet<>();
+        DataSetSize largest = DataSetSize.getDefaultInstance();
+        for (DataSetFilter.Need need : needs) {
+            Set<String> lacking = rooms.lacking(need.ids());
+            byGroup.put(need.group(), lacking);
+            ofAny.addAll(lacking);
+            DataSetSize size = rooms.sizeOf(need.ids());
+            largest = size.getBytes() > largest.getBytes() ? size : largest;
+        }
+        Set<String> ofAll = new TreeSet<>(ofAny);
+        byGroup.values().forEach(ofAll::retainAll);
+        Map<String, List<String>> selectors = new TreeMap<>();
+        byGroup.forEach((group, lacking) -> {
+            if (lacking.size() > ofAll.size()) {
+                selectors.put(
+                        group,
+                        lacking.stream()
+                                .filter(node -> !ofAll.contains(node))
+                                .map(node -> "name!=" + node)
+                                .toList());
+            }
+        });
+        return ofAny.isEmpty() ? DataSetFilter.NONE : new DataSetFilter(ofAll, selectors, ofAny.size(), largest);
     }
 
     /** Any task of a gang may get any of its nodes in the next attempt. */
