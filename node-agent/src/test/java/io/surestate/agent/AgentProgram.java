@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Agents in JVMs of their own, all on one data directory, and the leader in this JVM that they connect to. */
 final class AgentProgram implements AutoCloseable {
@@ -34,9 +36,13 @@ final class AgentProgram implements AutoCloseable {
         return start(more, List.of());
     }
 
-    /** Starts it through a program such as nsenter. */
+    /**
+     * Starts it through a program such as nsenter. Returns once it has read its configuration or has ended, since on a busy machine the
+     * start of a JVM would use up most of the time that a test allows for the agent's first step.
+     */
     Process start(String more, List<String> through) {
         try {
+            int logged = Files.exists(root.resolve("agent.log")) ? log().length() : 0;
             Path config = root.resolve("agent.yaml");
             Files.writeString(
                     config,
@@ -63,6 +69,9 @@ final class AgentProgram implements AutoCloseable {
                             root.resolve("agent.log").toFile()))
                     .start();
             agents.add(agent);
+            Awaitility.await("the start of the agent's JVM")
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> !agent.isAlive() || log().indexOf("Starting with configuration", logged) >= 0);
             return agent;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
