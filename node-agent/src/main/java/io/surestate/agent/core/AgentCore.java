@@ -180,7 +180,7 @@ public final class AgentCore implements AgentLink.Events {
                 .setSpec(now.forServers())
                 .addAllDevices(now.unhealthy())
                 .addAllInventory(Reports.forHello(inventory));
-        if (now.conditions().getConditionsCount() > 0) {
+        if (now.conditions().getSerializedSize() > 0) {
             hello.setConditions(now.conditions());
         }
         health.report().ifPresent(hello::setHealth);

@@ -14,6 +14,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.DataSetRoom;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
@@ -147,6 +148,14 @@ class AgentCoreTest {
                 .extracting(DeviceReport::getOrdinal, DeviceReport::getReason)
                 .containsExactly(tuple(0, "hot"));
         assertThat(link.hellos().get(0).getConditions()).isEqualTo(conditions("discovery/x", "hangs"));
+    }
+
+    @Test
+    void aHelloHasTheRoomForDataSetsAlsoWithoutAnyCondition() {
+        DataSetRoom room = DataSetRoom.newBuilder().setBytes(100).build();
+        snapshot = snapshot.with(room);
+        pass(100);
+        assertThat(link.hellos().get(0).getConditions().getDataSetRoom()).isEqualTo(room);
     }
 
     @Test
