@@ -117,7 +117,10 @@ public record Hook(Path program, Duration timeLimit) {
         return run(call, List.of());
     }
 
-    /** Runs the hook as {@link #run(Call)} does, and has its supervisor keep the result in a file in the directory of the lock, where {@link #recorded} finds it. */
+    /**
+     * Runs the hook as {@link #run(Call)} does, and has its supervisor keep the result in a file in the directory of the lock, where
+     * {@link #recorded} finds it. If the supervisor is killed, so is the hook's process group, and the lock is held until that is gone.
+     */
     public Result run(Call call, Path record) {
         Result result = run(call, List.of(record.toString()));
         return result.end() == End.UNKNOWN ? recorded(call.idempotencyKey(), call.lock(), record) : result;

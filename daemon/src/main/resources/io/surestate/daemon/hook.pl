@@ -32,6 +32,24 @@ sub take_lock {
 
 my $locked = take_lock();
 
+# Returns the pid of a process that shares the lock, and a pipe on which it expects the hook's pid. If the pipe closes because this
+# supervisor has died, it kills the hook's process group, and keeps the lock until that is gone.
+sub start_guard {
+    pipe my $from, my $to or die "pipe: $!\n";
+    my $pid = fork // die "fork: $!\n";
+    return $pid, $to if $pid;
+    POSIX::setsid();
+    close $_ for $to, \*STDOUT, \*STDERR;
+    my ($group) = readline $from;
+    pause() while $group && kill KILL => -$group;
+    return POSIX::_exit(0);
+}
+
+# A shutdown sends SIGTERM to every process, and then leaves time for the record.
+my $terminated;
+$SIG{TERM} = sub { $terminated = 1 } if $record_path;
+my ($guard, $to_guard) = $record_path ? start_guard() : ();
+
 # Returns the hook's pid, and the pipes of its input, output and errors.
 sub start {
     pipe my $in, my $to_hook or die "pipe: $!\n";
@@ -40,6 +58,7 @@ sub start {
     my $pid = fork // die "fork: $!\n";
     if (!$pid) {
         POSIX::setsid();
+        syswrite $to_guard, $$ if $guard;
         open STDIN, '<&', $in and open STDOUT, '>&', $out_end and open STDERR, '>&', $err_end or POSIX::_exit(126);
         no warnings 'exec';
         exec { $program } $program;
@@ -50,9 +69,6 @@ sub start {
     return $pid, $to_hook, $output, $errors;
 }
 
-# A shutdown sends SIGTERM to every process, and then leaves time for the record.
-my $terminated;
-$SIG{TERM} = sub { $terminated = 1 } if $record_path;
 my ($hook, $in_end, $out, $err) = start();
 $SIG{PIPE} = 'IGNORE';
 fcntl $in_end, Fcntl::F_SETFL(), Fcntl::O_NONBLOCK();
@@ -102,6 +118,7 @@ sub await_hook {
 my $end = await_hook();
 kill KILL => -$hook;
 kill KILL => $hook unless $end;
+kill KILL => $guard and waitpid $guard, 0 if $guard;
 
 # A process that has left the hook's session may write for ever, or never close its end.
 for (1 .. 32) { exchange(0) or last }

@@ -138,6 +138,15 @@ class RepairsTest {
         assertThat(verdict(begin("crash"))).startsWith("no result");
     }
 
+    /** The hook and its child hold a lock for as long as one of them runs. */
+    @Test
+    void aRepairDoesNotEndBeforeTheHookOfAKilledSupervisor() throws IOException {
+        Repairs agent = begin("exec 9>alive; flock 9; sleep 25 & kill -KILL $PPID; wait");
+        assertThat(verdict(agent)).startsWith("no result");
+
+        assertThat(verdict(begin("flock -n alive true"))).isEqualTo("passed");
+    }
+
     @Test
     void aRebootThatComesTooLateMendsNothing() throws IOException {
         reboots = true;
