@@ -36,6 +36,7 @@ import io.surestate.scheduler.cluster.usage.ChannelFilters;
 import io.surestate.scheduler.cluster.usage.FileSystems;
 import io.surestate.scheduler.cluster.usage.ImexShortage;
 import io.surestate.scheduler.filter.BackfillFilter;
+import io.surestate.scheduler.filter.DataSetFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.filter.TrustedFilter;
@@ -402,6 +403,17 @@ public final class Explainer {
         };
     }
 
+    /** Returns whether the nodes with room for its data sets would not hold the job even if they ran nothing else. */
+    private boolean lacksNodesWithRoom(ConstraintEffects effects) {
+        DataSetFilter room = new FileSystems(snapshot.state()).filterFor(job).room();
+        return room.isActive()
+                && !effects.fitsUsableHardware(
+                        job.toBuilder()
+                                .setSpec(room.narrow(List.of(job.getSpec())).getFirst())
+                                .build(),
+                        NodeScope.ALL.filter(node -> !room.ofAll().contains(node)));
+    }
+
     private Stream<String> otherwise(ExpectedStarts.Start start, ConstraintEffects effects) {
         if (start.basis() == StartBasis.START_BASIS_EXTRAPOLATED) {
             return Stream.of(Words.counted(explanation.getPosition() - 1L, "job") + " ahead of it");
@@ -439,6 +451,10 @@ public final class Explainer {
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining("; "));
             return Stream.of("hardware that is out of service" + (causes.isEmpty() ? "" : ": " + causes));
+        }
+        if (lacksNodesWithRoom(effects)) {
+            return Stream.of("enough nodes that it may use with room for its data sets: free disk space or a larger"
+                    + " storage.dataSetCacheSize there, further such nodes, or smaller data sets");
         }
         List<StoppingTask> overdue = StoppingTask.overdue(state, new ClusterTime(snapshot.clusterMillis()));
         if (!overdue.isEmpty()) {

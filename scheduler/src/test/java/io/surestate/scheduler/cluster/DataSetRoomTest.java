@@ -9,6 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.estimate.Explainer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +122,28 @@ class DataSetRoomTest extends RackFixture {
 
         assertThat(cluster.waitReason("waits")).startsWith("DATA_SET_ROOM");
         assertThat(cluster.reason("waits")).contains("1 node has no room for its data sets of 10Gi in 1000 files");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobWithTooFewLargeNodesIsToldWhatWouldHelp(boolean bySelector) {
+        node("small", SIZE - 1);
+        node("large", SIZE);
+        measure("large", 0);
+        occupy("large", 4, 0);
+        Job.Builder job = reading("waits", bySelector ? 1 : 2);
+        if (bySelector) {
+            group(job).addNodeSelector("name!=large");
+        }
+
+        cluster.run(job);
+
+        assertThat(cluster.waitReason("waits")).startsWith("DATA_SET_ROOM");
+        assertThat(Explainer.explain(cluster.snapshot("waits"), cluster.live("waits"))
+                        .getWaitsForList())
+                .singleElement()
+                .asString()
+                .contains("room for its data sets", "dataSetCacheSize");
     }
 
     @Test
