@@ -15,7 +15,8 @@ record SkopeoError(Kind kind, String detail) {
 
     /** The first whose pattern is found applies. */
     enum Kind {
-        DENIED("unauthorized|authentication required|access to the resource is denied"),
+        /** OAuth 2 answers a bad identity token with the status 400. */
+        DENIED("unauthorized|authentication required|access to the resource is denied|obtain access token.*\\b400\\b"),
         RATE_LIMITED("too ?many ?requests|status\\D{0,8}429"),
         UNKNOWN_MANIFEST("manifest unknown"),
         NO_TLS("http response to https client"),

@@ -77,6 +77,8 @@ final class FaultyRegistry implements AutoCloseable {
         if (new String(exchange.getRequestBody().readAllBytes(), UTF_8).contains("refresh_token=" + identityToken)) {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write("{\"access_token\": \"granted\"}".getBytes(UTF_8));
+        } else if (exchange.getRequestMethod().equals("POST")) {
+            exchange.sendResponseHeaders(400, -1);
         } else {
             exchange.getResponseHeaders()
                     .add("WWW-Authenticate", "Bearer realm=\"https://" + host() + "/v2/token\",service=\"mock\"");

@@ -182,7 +182,9 @@ class ImagePullsTest {
                     "{\"auths\":{\"%s\":{\"auth\":\"%s\",\"identitytoken\":\"%%s\"}}}".formatted(azure.host(), auth);
             String image = azure.host() + "/x@" + digest;
 
-            refused(withSecret(task(1, image), Map.of("value", config.formatted("expired"))), azure.host());
+            refused(
+                    withSecret(task(1, image), Map.of("value", config.formatted("expired"))),
+                    "valid credentials in imagePullSecrets");
             assertThat(pulled(withSecret(task(2, image), Map.of("value", config.formatted("refresh-me"))))
                             .directory())
                     .isDirectory();

@@ -9,6 +9,7 @@ class SkopeoErrorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
     reading manifest v1 in r.example/a: requested access to the resource is denied | DENIED
+    Trying to obtain access token: invalid status code from registry 400 (Bad Request) | DENIED
     reading manifest v1 in r.example/a: toomanyrequests: slow down | RATE_LIMITED
     reading manifest v1 in r.example/unauthorized: manifest unknown | UNKNOWN_MANIFEST
     pinging container registry r.example: http: server gave HTTP response to HTTPS client | NO_TLS
