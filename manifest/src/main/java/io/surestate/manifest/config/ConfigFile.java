@@ -202,7 +202,9 @@ public final class ConfigFile {
             if (step.getFieldName() == null) {
                 path.append('[').append(step.getIndex()).append(']');
             } else {
-                path.append(path.length() == 0 ? "" : ".").append(step.getFieldName());
+                // A key that is a URL may hold a secret.
+                path.append(path.length() == 0 ? "" : ".")
+                        .append(step.getFieldName().replaceFirst("(?s)://.*", "://..."));
             }
         }
         return path.length() == 0 ? "configuration" : path.toString();

@@ -101,6 +101,22 @@ public class ServerConfigTest {
     }
 
     @Test
+    void aRefusedWebhookIsNamedWithoutItsSecret() {
+        for (String entry : List.of(
+                "'https://chat.example.org/send?access_token=hush': WECOM",
+                "'https://chat.example.org/send?access_token=hush': ICQ",
+                "'https://me:hush@chat.example.org': WECOM",
+                "'chat.example.org/hush': WECOM",
+                "'https://chat.example.org:99999/hush': WECOM",
+                "'https://chat.example.org:0/hush': WECOM")) {
+            assertThatThrownBy(() -> read(WHOLE + "webhooks: {chat: {" + entry + "}}"))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("webhooks.chat")
+                    .hasMessageNotContaining("hush");
+        }
+    }
+
+    @Test
     void defaultsAreThoseOfTheDesign() {
         ServerConfig config = config("c1", "s1", Path.of("/d"), false);
         assertThat(config.lease()).isEqualTo(Duration.ofSeconds(20));

@@ -4,6 +4,8 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
 /**
  * What a webhook's receiver has answered.
@@ -22,6 +24,15 @@ record Answer(int status, String retryAfter, String refusal) {
 
     String describe() {
         return "HTTP " + status + (refusal.isEmpty() ? "" : ", " + refusal + " in the body (see webhooks.chat)");
+    }
+
+    /** Says why a call has got no answer. */
+    static String describe(Throwable failure) {
+        return switch (failure) {
+            case CompletionException wrapper when wrapper.getCause() instanceof Throwable cause -> describe(cause);
+            case TimeoutException _ -> "no complete answer in time";
+            default -> failure.toString();
+        };
     }
 
     boolean isDelivered() {

@@ -27,7 +27,10 @@ record NotifyAdmission(Destinations destinations) {
             String url = withRecipient(notification.getUrl(), job);
             URI allowed = destinations
                     .allowed(url)
-                    .orElseThrow(() -> Problems.invalid(Names.message("notify.url", url, destinations.expected(url))));
+                    .orElseThrow(() -> Problems.invalid(Names.message(
+                            "notify.url",
+                            Destinations.isMail(url) ? url : WebhookConfig.withoutSecrets(url),
+                            destinations.expected(url))));
             Set<NotifyOn> events = new TreeSet<>(notification.getEventsList());
             if (events.contains(NotifyOn.UNRECOGNIZED) || events.contains(NotifyOn.NOTIFY_ON_UNSPECIFIED)) {
                 throw Problems.invalid("notify.events: unknown (expected: START, END, FAIL, STALL or IDLE)");

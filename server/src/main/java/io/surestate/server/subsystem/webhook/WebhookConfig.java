@@ -25,6 +25,7 @@ public record WebhookConfig(List<String> allow, Map<String, WebhookFormat> chat)
     public static final WebhookConfig NONE = new WebhookConfig(null, null);
 
     private static final int URL_CHARS_MAX = 1_024;
+    private static final int PORT_MAX = 65_535;
 
     /** What a receiver might resolve to a path outside the allowed one. */
     private static final Pattern AMBIGUOUS_PATH = Pattern.compile("(?i)(^|/)\\.\\.?([/;]|$)|%2e|%2f|%5c|%25");
@@ -42,9 +43,17 @@ public record WebhookConfig(List<String> allow, Map<String, WebhookFormat> chat)
 
     private static void check(String key, String entry) {
         if (parse(entry).filter(url -> url.getRawQuery() == null).isEmpty()) {
-            throw new IllegalArgumentException(
-                    Names.message(key, entry, "an http or https URL without credentials and query"));
+            throw new IllegalArgumentException(Names.message(
+                    key,
+                    withoutSecrets(entry),
+                    "an http or https URL with a valid port, and without credentials and query"));
         }
+    }
+
+    /** Returns at most the scheme, host and port of a URL that may be malformed. */
+    static String withoutSecrets(String text) {
+        String start = text.replaceFirst(text.contains("@") ? "(?s)^(\\w+://)?.*" : "(?s)^((\\w+://)?[^/?#]*).*", "$1");
+        return start.equals(text) ? text : start + "...";
     }
 
     WebhookFormat format(URI url) {
@@ -82,6 +91,8 @@ public record WebhookConfig(List<String> allow, Map<String, WebhookFormat> chat)
                     .filter(url -> text.length() <= URL_CHARS_MAX
                             && String.valueOf(url.getScheme()).matches("(?i)https?")
                             && url.getHost() != null
+                            && url.getPort() != 0
+                            && url.getPort() <= PORT_MAX
                             && url.getRawUserInfo() == null
                             && url.getRawFragment() == null
                             && !AMBIGUOUS_PATH.matcher(url.getRawPath()).find());

@@ -192,7 +192,7 @@ final class WebhookController implements Controller {
                 .whenComplete((answer, failure) -> answered(
                         call,
                         answer == null ? Answer.NONE : answer,
-                        answer == null ? String.valueOf(failure) : answer.describe()));
+                        answer == null ? Answer.describe(failure) : answer.describe()));
     }
 
     private synchronized void answered(Progress call, Answer answer, String description) {

@@ -4,12 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import io.surestate.api.v1.WebhookDelivery;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The JSON that a webhook's receiver takes, and how it says that it has not taken it. Pure. */
 public enum WebhookFormat {
@@ -28,6 +33,11 @@ public enum WebhookFormat {
 
     /** The attempts of a call then outlast the ten minutes for which DingTalk blocks a sender. */
     private static final String THROTTLED_SECONDS = "90";
+
+    private static final int MESSAGE_CHARS_MAX = 200;
+
+    /** Shorter parts of a URL, such as {@code v2} or {@code key}, are taken for plain words. */
+    private static final int SECRET_CHARS_MIN = 4;
 
     /** Chat services read markup in the text, so it has only names. */
     String body(String cluster, WebhookDelivery delivery) {
@@ -59,14 +69,32 @@ public enum WebhookFormat {
                 .put("reason", delivery.getReason());
     }
 
-    /** Returns what a response means. Only the code of a refusal is kept, since its message may quote the secret URL. */
-    Answer answer(int status, String retryAfter, byte[] body) {
-        String code = code(parse(body));
-        if (THROTTLED.contains(code)) {
-            return new Answer(429, retryAfter.isEmpty() ? THROTTLED_SECONDS : retryAfter, "code " + code);
+    /** Returns what a response from this URL means. */
+    Answer answer(URI url, int status, String retryAfter, byte[] body) {
+        JsonNode reply = parse(body);
+        String code = code(reply);
+        if (code.equals("0")) {
+            return new Answer(status, retryAfter);
         }
-        return new Answer(
-                status, retryAfter, code.equals("0") ? "" : code.matches("-?[0-9]{1,10}") ? "code " + code : "no code");
+        String refusal = (code.matches("-?[0-9]{1,10}") ? "code " + code : "no code") + message(url, reply);
+        return THROTTLED.contains(code)
+                ? new Answer(429, retryAfter.isEmpty() ? THROTTLED_SECONDS : retryAfter, refusal)
+                : new Answer(status, retryAfter, refusal);
+    }
+
+    /** Returns the start of the receiver's message in parentheses, if it has one, without the parts of the secret URL that it quotes. */
+    private static String message(URI url, JsonNode reply) {
+        String text = reply.path(reply.has("errmsg") ? "errmsg" : "msg").asText("");
+        List<String> secrets = Stream.of(url.getRawPath(), url.getPath(), url.getRawQuery(), url.getQuery())
+                .filter(Objects::nonNull)
+                .flatMap(part -> Stream.of(part.split("[/&=]", -1)))
+                .filter(part -> part.length() >= SECRET_CHARS_MIN)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+        for (String secret : secrets) {
+            text = text.replace(secret, "...");
+        }
+        return text.isEmpty() ? "" : " (" + Ascii.truncate(text, MESSAGE_CHARS_MAX, "...") + ")";
     }
 
     /** Returns the receiver's code, which is 0 if it has taken the message. */

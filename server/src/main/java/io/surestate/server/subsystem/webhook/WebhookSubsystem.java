@@ -97,6 +97,7 @@ public final class WebhookSubsystem implements Subsystem {
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(
                         bytes -> reply.write(bytes, 0, Math.min(bytes.length, REPLY_BYTES_MAX - reply.size())))));
         return call.thenApply(response -> format.answer(
+                        url,
                         response.statusCode(),
                         response.headers().firstValue("Retry-After").orElse(""),
                         reply.toByteArray()))

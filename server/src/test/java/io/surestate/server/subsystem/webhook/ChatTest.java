@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.surestate.api.v1.WebhookDelivery;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +98,33 @@ class ChatTest {
         assertThat(answer.isDelivered() ? "delivered" : answer.isRetryable() ? "paused" : "failed")
                 .isEqualTo(expected);
         assertThat(answer.describe()).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            WECOM    | {"errcode":93000,"errmsg":"bad key%3Dsecret"} | code 93000 (bad key%3D...)
+            DINGTALK | {"errcode":130101,"errmsg":"too fast"}        | code 130101 (too fast)
+            FEISHU   | {"code":19024,"msg":"Key Words Not Found"}    | code 19024 (Key Words Not Found)
+            """)
+    void aRefusalHasTheMessageOfTheService(WebhookFormat format, String body, String expected) {
+        reply = body;
+
+        assertThat(post(format).describe()).contains(expected);
+    }
+
+    @Test
+    void theMessageOfARefusalIsBounded() {
+        reply = "{\"errcode\":1,\"errmsg\":\"" + "x".repeat(5_000) + "\"}";
+
+        assertThat(post(WebhookFormat.WECOM).describe()).hasSizeLessThan(300);
+    }
+
+    @Test
+    void aFailedCallIsDescribedWithoutItsWrapper() {
+        assertThat(Answer.describe(new CompletionException(new TimeoutException())))
+                .isEqualTo("no complete answer in time");
+        assertThat(Answer.describe(new CompletionException(new ConnectException())))
+                .isEqualTo("java.net.ConnectException");
     }
 
     @Test
