@@ -28,11 +28,8 @@ record Answer(int status, String retryAfter, String refusal) {
 
     /** Says why a call has got no answer. */
     static String describe(Throwable failure) {
-        return switch (failure) {
-            case CompletionException wrapper when wrapper.getCause() instanceof Throwable cause -> describe(cause);
-            case TimeoutException _ -> "no complete answer in time";
-            default -> failure.toString();
-        };
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof TimeoutException ? "no complete answer in time" : String.valueOf(cause);
     }
 
     boolean isDelivered() {
