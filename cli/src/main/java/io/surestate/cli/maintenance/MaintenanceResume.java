@@ -33,7 +33,8 @@ public final class MaintenanceResume extends ClusterCommand {
     @Option(
             names = "--skip",
             paramLabel = "NODES",
-            description = "Leave these nodes out. One whose repair has begun stays cordoned. Repeatable.")
+            description =
+                    "Leave these nodes out. One that is down, or whose repair has begun, stays cordoned. Repeatable.")
     private List<String> skip = new ArrayList<>();
 
     @Mixin

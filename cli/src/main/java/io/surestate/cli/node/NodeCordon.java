@@ -40,7 +40,7 @@ public final class NodeCordon extends ClusterCommand {
                 session,
                 nodes.find(context, session),
                 CordonChange.cordon(reason),
-                (node, status) -> status.getCordon().getDrain() ? "is still draining" : "is cordoned");
+                (name, node) -> node.getStatus().getCordon().getDrain() ? "is still draining" : "is cordoned");
         return ExitCode.DONE;
     }
 }

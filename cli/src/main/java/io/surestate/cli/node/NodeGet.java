@@ -237,7 +237,7 @@ public final class NodeGet extends ClusterCommand {
                     closure.getDrain() ? "Draining:" : "Cordoned:",
                     "for " + ages.since(closure.getSinceMillis()) + ", " + names.in(ClosureText.origin(closure))
                             + (deadline.isEmpty() ? "" : "; deadline " + deadline)
-                            + "; until " + names.in(ClosureText.end(closure, node.getStatus(), node.getName())));
+                            + "; until " + names.in(ClosureText.end(closure, node)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.HostRanges;
 import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.node.ShortNames;
@@ -14,11 +15,10 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -36,7 +36,7 @@ final class NodeNames {
             names = "--owner",
             paramLabel = "OWNER",
             description =
-                    "Change the closure of this program on the named nodes instead of your own. To open single nodes of a closed domain, give its path as ssctl get node shows it.")
+                    "Change the closure of this program on the named nodes instead of your own. To open single nodes of a closed domain, give that domain.")
     private String owner = "";
 
     NodeSelection.Found find(CliContext context, Session session) {
@@ -59,19 +59,25 @@ final class NodeNames {
                         found.named().stream(), found.members().stream().map(Node::getName))
                 .distinct()
                 .toList();
-        change.ownedBy(storedOwner(session)).apply(session, words, names, mutation.requestId(), listener);
+        change.ownedBy(storedOwner(session, change)).apply(session, words, names, mutation.requestId(), listener);
         return names;
     }
 
-    /** A closure has the path of its domain, in which an NVLink domain has its id. That of a domain that is gone stands for itself. */
-    private String storedOwner(Session session) {
-        String path = DomainNames.isDomain(owner) ? domains(session).path(owner) : "";
+    /** A closure has the path of its domain, in which an NVLink domain has its id. An owner that has a closure stands for itself. */
+    private String storedOwner(Session session, CordonChange change) {
+        if (owner.isEmpty() || change.closes()) {
+            return owner;
+        }
+        List<Node> all = nodes(session);
+        boolean isStored = all.stream()
+                .flatMap(node -> node.getStatus().getClosuresList().stream())
+                .anyMatch(closure -> closure.getOwner().equals(owner));
+        String path = isStored ? "" : new DomainNames(all).path(owner);
         return path.isEmpty() ? owner : path;
     }
 
-    private static DomainNames domains(Session session) {
-        return new DomainNames(
-                NodeLists.all(session).stream().map(NodeLists.Entry::node).toList());
+    private static List<Node> nodes(Session session) {
+        return NodeLists.all(session).stream().map(NodeLists.Entry::node).toList();
     }
 
     /** Below feature level 14 a node has one cordon, so the change of a domain must leave out those that are a node's own. */
@@ -102,26 +108,39 @@ final class NodeNames {
         return names.stream().distinct().toList();
     }
 
-    /** Changes the nodes, and prints the result of each. With a domain, the nodes that have the same result share a line. */
+    /**
+     * Changes the nodes, and prints the result of each. With a domain, the nodes that have the same result share a line.
+     *
+     * @param result gets a node's name, and the node under the name that a command for it should have
+     */
     void changeAndReport(
             CliContext context,
             Session session,
             NodeSelection.Found found,
             CordonChange change,
-            BiFunction<String, NodeStatus, String> result) {
-        Map<String, Set<String>> byResult = new LinkedHashMap<>();
+            BiFunction<String, Node, String> result) {
+        Map<String, List<Node>> byResult = new LinkedHashMap<>();
+        AtomicLong changed = new AtomicLong();
         try {
-            change(context, session, found, change, Optional.of((node, status, revision) -> {
-                String text = " " + result.apply(node, status) + ", at revision " + revision;
-                if (found.members().isEmpty()) {
-                    context.out().println(node + text);
-                } else {
-                    byResult.computeIfAbsent(text, first -> new LinkedHashSet<>())
-                            .add(node);
-                }
+            change(context, session, found, change, Optional.of((node, revision) -> {
+                changed.set(Math.max(changed.get(), revision));
+                String same = found.members().isEmpty()
+                        ? node.getName()
+                        : result.apply(
+                                node.getName(), node.toBuilder().clearName().build());
+                byResult.computeIfAbsent(same, first -> new ArrayList<>()).add(node);
             }));
         } finally {
-            byResult.forEach((text, nodes) -> context.out().println(found.describe(List.copyOf(nodes)) + text));
+            for (List<Node> nodes : byResult.values()) {
+                List<String> names =
+                        nodes.stream().map(Node::getName).distinct().toList();
+                Node all = nodes.getFirst().toBuilder()
+                        .setName(HostRanges.of(names))
+                        .build();
+                context.out()
+                        .println(found.describe(names) + " " + result.apply(names.getFirst(), all) + ", at revision "
+                                + changed);
+            }
         }
     }
 
@@ -130,31 +149,33 @@ final class NodeNames {
         NodeSelection.Found found = find(context, session);
         Map<String, NodeStatus> before = new HashMap<>();
         found.members().forEach(node -> before.put(node.getName(), node.getStatus()));
-        found.named().forEach(node -> CordonChange.status(session, node).ifPresent(status -> before.put(node, status)));
+        found.named()
+                .forEach(node ->
+                        CordonChange.node(session, node).ifPresent(stored -> before.put(node, stored.getStatus())));
         boolean namesDomains = before.values().stream()
                 .flatMap(status -> status.getClosuresList().stream())
                 .anyMatch(closure -> DomainNames.isDomain(closure.getOwner()));
-        ShortNames names = namesDomains ? domains(session).shortNames() : ShortNames.NONE;
+        ShortNames names = namesDomains ? new DomainNames(nodes(session)).shortNames() : ShortNames.NONE;
         changeAndReport(
                 context,
                 session,
                 found,
                 CordonChange.open(drain),
-                (node, status) -> names.in(result(
-                                found.members().isEmpty() ? node : "NODE",
-                                status,
+                (name, node) -> names.in(result(
+                                node,
                                 drain,
-                                !drain && owner.isEmpty() && found.named().contains(node)))
-                        + EndedProbations.between(before.getOrDefault(node, status), status));
+                                !drain && owner.isEmpty() && found.named().contains(name)))
+                        + EndedProbations.between(before.getOrDefault(name, node.getStatus()), node.getStatus()));
     }
 
     /** Says whether the node is open, or what else keeps it closed. An uncordon by name restarts its repairs. */
-    static String result(String node, NodeStatus status, boolean drain, boolean restartsRepairs) {
+    static String result(Node node, boolean drain, boolean restartsRepairs) {
+        NodeStatus status = node.getStatus();
         if (!status.hasCordon()) {
             return "is no longer " + (drain ? "drained" : "cordoned");
         }
         String reasons = ClosureText.reasons(status);
-        return "stays cordoned until " + ClosureText.ends(status, node)
+        return "stays cordoned until " + ClosureText.ends(node)
                 + (reasons.isEmpty() ? "" : " (" + reasons + ")")
                 + (restartsRepairs
                                 && status.getCordon().getAutomatic()

@@ -39,9 +39,10 @@ record FaultyNodeCordon(CliContext context, Session session) {
                 .filter(node -> node.getStatus().hasCordon())
                 .map(Node::getName)
                 .collect(Collectors.toSet());
-        // The closure of a domain, a check or a maintenance would end without the fault being mended.
+        // Any other closure would end without the fault being mended.
         Set<String> named = nodes.stream()
-                .filter(node -> Closures.requestedBy(node.getStatus(), "").isPresent())
+                .filter(node ->
+                        Closures.requestedBy(node.getStatus(), "", false).isPresent())
                 .map(Node::getName)
                 .collect(Collectors.toSet());
         closed.stream()

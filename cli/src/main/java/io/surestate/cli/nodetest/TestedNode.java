@@ -119,7 +119,7 @@ record TestedNode(Node node, List<Device> free, int requested, long memoryBytes,
                 .or(() -> privileges
                         .missingForCordon(name())
                         .map(missing -> "The node is cordoned, and a test there needs " + missing
-                                + ". Other jobs wait until " + ClosureText.ends(status, name()) + "."));
+                                + ". Other jobs wait until " + ClosureText.ends(node) + "."));
         if (isCordoned() && closed.isPresent()) {
             return closed;
         }

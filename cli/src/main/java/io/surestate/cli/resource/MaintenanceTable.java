@@ -145,6 +145,6 @@ public record MaintenanceTable(Ages ages) {
                 .toList();
         return nodes.isEmpty()
                 ? Optional.empty()
-                : Optional.of("Not updated, since they were down or skipped: " + HostRanges.of(nodes));
+                : Optional.of("Not updated, since they were down, removed or skipped: " + HostRanges.of(nodes));
     }
 }

@@ -9,6 +9,7 @@ import io.surestate.api.v1.CordonNodesResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.GetNodeRequest;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.RequestHeader;
@@ -43,7 +44,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
 
     /** Learns of each node that has accepted the change. */
     public interface Listener {
-        void changed(String node, NodeStatus status, long revision);
+        void changed(Node node, long revision);
     }
 
     /**
@@ -99,25 +100,23 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
     /** The reply has only counts, so the nodes show which of them accepted the change. */
     private void report(Session session, List<String> nodes, CordonNodesResponse reply, Listener listener) {
         for (String node : nodes) {
-            status(session, node)
-                    .filter(status -> reply.getRefused() == 0 || closes == hasRequestedClosure(status))
-                    .ifPresent(status -> listener.changed(node, status, reply.getRevision()));
+            node(session, node)
+                    .filter(found -> reply.getRefused() == 0 || closes == hasRequestedClosure(found.getStatus()))
+                    .ifPresent(found -> listener.changed(found, reply.getRevision()));
         }
     }
 
     private static boolean hasRequestedClosure(NodeStatus status) {
-        return Closures.of(status).stream()
-                .anyMatch(closure -> closure.getKind() == Closures.kindOf(closure.getOwner()));
+        return Closures.of(status).stream().anyMatch(Closures::isRequested);
     }
 
-    /** Returns the status of a node, or empty if it is unknown. */
-    public static Optional<NodeStatus> status(Session session, String node) {
+    /** Returns a node, or empty if it is unknown. */
+    public static Optional<Node> node(Session session, String node) {
         try {
             return Optional.of(session.call(
                             NodesGrpc.getGetNodeMethod(),
                             GetNodeRequest.newBuilder().setName(node).build())
-                    .getNode()
-                    .getStatus());
+                    .getNode());
         } catch (SurestateException refused) {
             if (refused.code() != ErrorCode.ERROR_CODE_NOT_FOUND) {
                 throw refused;
@@ -138,7 +137,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                             .setDrain(drain)
                             .setDeadlineAfterMillis(deadlineMillis)
                             .build());
-            listener.ifPresent(present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
+            listener.ifPresent(present -> present.changed(reply.getNode(), reply.getRevision()));
         } else {
             UncordonNodeResponse reply = session.call(
                     NodesGrpc.getUncordonNodeMethod(),
@@ -148,7 +147,7 @@ public record CordonChange(boolean closes, boolean drain, String reason, long de
                             .setOwner(owner)
                             .setDrain(drain)
                             .build());
-            listener.ifPresent(present -> present.changed(node, reply.getNode().getStatus(), reply.getRevision()));
+            listener.ifPresent(present -> present.changed(reply.getNode(), reply.getRevision()));
         }
     }
 }

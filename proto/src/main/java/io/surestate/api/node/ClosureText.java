@@ -2,6 +2,7 @@ package io.surestate.api.node;
 
 import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.HookKind;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatusOrBuilder;
 import java.util.stream.Collectors;
 
@@ -30,15 +31,17 @@ public final class ClosureText {
     }
 
     /** Says what opens the node, in words that follow "until". */
-    public static String ends(NodeStatusOrBuilder status, String node) {
-        return Closures.of(status).stream()
-                .map(closure -> end(closure, status, node))
+    public static String ends(Node node) {
+        return Closures.of(node.getStatus()).stream()
+                .map(closure -> end(closure, node))
                 .distinct()
                 .collect(Collectors.joining(", and "));
     }
 
     /** Says what removes the closure, in words that follow "until". */
-    public static String end(Closure closure, NodeStatusOrBuilder status, String node) {
+    public static String end(Closure closure, Node closed) {
+        String node = closed.getName();
+        String path = DomainNames.text(closed.getSpec().getDomainsList()) + "/";
         String open = "ssctl node " + (closure.getDrain() ? "undrain " : "uncordon ");
         if (closure.getHandedOver()) {
             return open + node;
@@ -46,11 +49,15 @@ public final class ClosureText {
         return switch (closure.getKind()) {
             case CLOSURE_KIND_OPERATOR ->
                 open + node + (closure.getOwner().isEmpty() ? "" : " --owner " + closure.getOwner());
-            case CLOSURE_KIND_DOMAIN -> open + "--domain " + closure.getOwner();
-            case CLOSURE_KIND_MAINTENANCE -> "maintenance " + closure.getOwner() + " returns it";
+            // A domain that the node has left may be gone.
+            case CLOSURE_KIND_DOMAIN ->
+                open
+                        + (path.startsWith(closure.getOwner() + "/") ? "--domain " : node + " --owner ")
+                        + closure.getOwner();
+            case CLOSURE_KIND_MAINTENANCE -> "maintenance " + closure.getOwner() + " returns it or is cancelled";
             case CLOSURE_KIND_POOL -> "it is off";
             default ->
-                status.getHealth().getFailuresList().stream()
+                closed.getStatus().getHealth().getFailuresList().stream()
                                 .allMatch(failure -> failure.getHook() == HookKind.HOOK_KIND_CHECK)
                         ? "it is healthy"
                         : "a repair or ssctl node uncordon " + node;

@@ -20,10 +20,11 @@ public final class Closures {
     /** The operator for Kubernetes owns its drains under this name. */
     public static final String KUBERNETES = "kubernetes";
 
-    /** Closures that are equal in this order have one owner. */
+    /** Closures that are equal in this order replace each other. Those who ask for closures can have a cordon and a drain. */
     private static final Comparator<Closure> BY_OWNER = Comparator.comparingInt(Closure::getKindValue)
             .thenComparing(Closure::getOwner)
-            .thenComparing(Closure::getHandedOver);
+            .thenComparing(Closure::getHandedOver)
+            .thenComparing(one -> isRequested(one) && one.getDrain());
 
     private static final Comparator<Closure> STRICTEST = Comparator.comparingLong(
                     (Closure one) -> one.getDeadlineMillis() == 0 ? Long.MAX_VALUE : one.getDeadlineMillis())
@@ -44,9 +45,16 @@ public final class Closures {
         return DomainNames.isDomain(owner) ? ClosureKind.CLOSURE_KIND_DOMAIN : ClosureKind.CLOSURE_KIND_OPERATOR;
     }
 
-    /** Returns the closure that a request with this owner has made. */
-    public static Optional<Closure> requestedBy(NodeStatusOrBuilder status, String owner) {
-        return find(status, kindOf(owner), owner);
+    /** Returns whether an operator or a program has asked for the closure. */
+    public static boolean isRequested(Closure closure) {
+        return closure.getKind() == kindOf(closure.getOwner());
+    }
+
+    /** Returns the drain, or else the cordon, that a request with this owner has made. */
+    public static Optional<Closure> requestedBy(NodeStatusOrBuilder status, String owner, boolean drain) {
+        return of(status).stream()
+                .filter(one -> isRequested(one) && one.getOwner().equals(owner) && one.getDrain() == drain)
+                .findFirst();
     }
 
     /** Returns the closure of this owner, unless it has been handed over. */

@@ -20,21 +20,29 @@ import java.util.function.BiFunction;
 /** Takes a batch from the start of its repair to its return or its failure. It edits the batch, and is used for one step. */
 record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges changes) {
 
-    /** Orders the repair of the nodes that are up. The others stay cordoned, since they would return with the old software. */
+    /** Orders the repair of the nodes that are up.  */
     void begin(Occupancy occupancy) {
-        updates().begin();
-        for (NodeEntry node : occupancy.nodes()) {
-            if (Occupancy.isDown(node)) {
-                changes.leaveCordoned(node.node().getName(), "not updated, since it was down");
-            } else {
-                batch.addBaselines(NodeFaults.baseline(node));
-                order(node.node().getName());
-            }
+        beginUpdates();
+        for (NodeEntry node : occupancy.nodesUp()) {
+            batch.addBaselines(NodeFaults.baseline(node));
+            order(node.node().getName());
         }
         if (batch.getStartedMillis() == 0) {
             batch.setStartedMillis(at.now());
         }
         restart();
+    }
+
+    /** A node that is down stays cordoned, since it would return with the old software. So does a skipped one, unless its pool has it off. */
+    private void beginUpdates() {
+        updates().begin();
+        for (String name : batch.getNodesList()) {
+            at.state()
+                    .node(name)
+                    .filter(node ->
+                            Occupancy.isDown(node) && (at.node(name).isPresent() || !Outage.isSwitchedOff(node)))
+                    .ifPresent(node -> changes.leaveCordoned(name, "not updated, since it was down"));
+        }
     }
 
     /** Runs the hook again on those nodes of a failed batch whose hook has failed, or that are still unhealthy. */
@@ -146,7 +154,7 @@ record BatchRepair(Moment at, MaintenanceBatch.Builder batch, NodeChanges change
     /** Marks the batch as done, also if none of its nodes is left to repair. */
     void finish() {
         if (batch.getUpdatesCount() == 0) {
-            updates().begin();
+            beginUpdates();
         }
         batch.setPhase(BatchPhase.BATCH_PHASE_DONE)
                 .setFinishedMillis(at.now())

@@ -45,7 +45,7 @@ record Outage(Moment at, List<NodeEntry> nodes) {
                 || (Occupancy.isDown(node) && status.getSuspectedMillis() > since);
     }
 
-    private static boolean isSwitchedOff(NodeEntry node) {
+    static boolean isSwitchedOff(NodeEntry node) {
         PoolPhase phase = node.node().getStatus().getPoolMember().getPhase();
         return phase == PoolPhase.POOL_PHASE_OFF || phase == PoolPhase.POOL_PHASE_STOPPING;
     }

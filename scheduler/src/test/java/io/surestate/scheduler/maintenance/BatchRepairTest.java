@@ -282,6 +282,7 @@ class BatchRepairTest {
         assertThat(racks.stored().getStatus().getMessage()).isEqualTo("b: waits for nodes b[0-1], which are down");
         racks.change(maintenance -> maintenance.addSkip("b0").addSkip("b1"));
         assertThat(racks.phase()).isEqualTo("COMPLETED");
+        assertThat(racks.cordoned()).containsExactly("a0", "b0", "b1");
     }
 
     static Stream<Arguments> refusals() {

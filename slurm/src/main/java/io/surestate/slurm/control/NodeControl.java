@@ -5,7 +5,6 @@ import io.surestate.api.node.ClosureText;
 import io.surestate.api.node.Closures;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.node.ShortNames;
-import io.surestate.api.v1.Closure;
 import io.surestate.api.v1.Node;
 import io.surestate.command.CliException;
 import io.surestate.command.cluster.CordonChange;
@@ -64,9 +63,7 @@ public record NodeControl(Connection connection) {
     private static List<String> resume(Session session, List<Node> nodes) {
         // Drains end first, or their jobs would move to the nodes that open beside them.
         List<String> drained = nodes.stream()
-                .filter(node -> Closures.requestedBy(node.getStatus(), "")
-                        .filter(Closure::getDrain)
-                        .isPresent())
+                .filter(node -> Closures.requestedBy(node.getStatus(), "", true).isPresent())
                 .map(Node::getName)
                 .toList();
         CordonChange.open(true).apply(session, drained, "", Optional.empty());
@@ -79,8 +76,7 @@ public record NodeControl(Connection connection) {
         return all.stream()
                 .filter(node ->
                         resumed.contains(node.getName()) && node.getStatus().hasCordon())
-                .map(node -> node.getName() + " stays drained until "
-                        + domains.in(ClosureText.ends(node.getStatus(), node.getName())))
+                .map(node -> node.getName() + " stays drained until " + domains.in(ClosureText.ends(node)))
                 .toList();
     }
 

@@ -79,11 +79,11 @@ public final class CordonHandler {
     }
 
     private static Outcome cordon(StateTransaction txn, Caller caller, CordonNode command, Node node) {
-        Optional<Boolean> drains = drains(txn, node, command.getOwner());
-        if (drains.orElse(false) && !command.getDrain()) {
+        if (!txn.hasLevel(FeatureLevels.CLOSURES) && !command.getDrain() && has(txn, node, "", true)) {
             return Outcomes.node(node);
         }
-        if (drains.isEmpty() && node.getStatus().getClosuresCount() >= NodeLimits.CLOSURES_MAX) {
+        if (!has(txn, node, command.getOwner(), command.getDrain())
+                && node.getStatus().getClosuresCount() >= NodeLimits.CLOSURES_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "closures of node " + node.getName(),
@@ -102,6 +102,7 @@ public final class CordonHandler {
                     .setDrain(command.getDrain())
                     .setDeadlineMillis(deadline);
             Closures.put(status, closure, txn.timestampMillis());
+            absorbCordon(status, command.getOwner());
         } else {
             status.setCordon(Cordon.newBuilder()
                     .setPrincipal(caller.principal())
@@ -114,13 +115,23 @@ public final class CordonHandler {
         return put(txn, node, cordoned);
     }
 
-    /** Returns whether the owner's closure is a drain, or empty if it has none. */
-    private static Optional<Boolean> drains(StateTransaction txn, Node node, String owner) {
+    /** A drain takes the place of its owner's cordon, unless that has a reason of its own and must outlast it. */
+    private static void absorbCordon(NodeStatus.Builder status, String owner) {
+        Closures.requestedBy(status, owner, true)
+                .flatMap(drain -> Closures.requestedBy(status, owner, false)
+                        .filter(cordon -> cordon.getReason().isEmpty()
+                                || cordon.getReason().equals(drain.getReason())))
+                .ifPresent(cordon -> Closures.removeIf(status, cordon::equals));
+    }
+
+    /** Returns whether the owner has a drain, or else a cordon, on the node. */
+    private static boolean has(StateTransaction txn, Node node, String owner, boolean drain) {
         NodeStatus status = node.getStatus();
         return txn.hasLevel(FeatureLevels.CLOSURES)
-                ? Closures.requestedBy(status, owner).map(Closure::getDrain)
-                : Optional.of(status.getCordon().getDrain())
-                        .filter(any -> status.hasCordon() && !outlastsUncordon(status.getCordon()));
+                ? Closures.requestedBy(status, owner, drain).isPresent()
+                : status.hasCordon()
+                        && !outlastsUncordon(status.getCordon())
+                        && status.getCordon().getDrain() == drain;
     }
 
     public Outcome uncordon(StateTransaction txn, UncordonNode command) {
@@ -139,8 +150,8 @@ public final class CordonHandler {
                     "is being switched off",
                     "a retry once it is off");
         }
-        boolean drains = drains(txn, node, command.getOwner()).orElse(command.getDrain());
-        if (drains != command.getDrain()) {
+        boolean drains = !command.getDrain();
+        if (has(txn, node, command.getOwner(), drains) && !has(txn, node, command.getOwner(), command.getDrain())) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "node " + node.getName(),
@@ -150,7 +161,8 @@ public final class CordonHandler {
         Node.Builder opened = node.toBuilder();
         NodeStatus.Builder status = opened.getStatusBuilder();
         if (txn.hasLevel(FeatureLevels.CLOSURES)) {
-            Closures.remove(status, Closures.kindOf(command.getOwner()), command.getOwner());
+            Closures.requestedBy(status, command.getOwner(), command.getDrain())
+                    .ifPresent(own -> Closures.removeIf(status, own::equals));
             Closures.removeIf(status, closure -> acknowledges && closure.getHandedOver());
         } else if (outlastsUncordon(status.getCordon())) {
             status.getCordonBuilder().clearReplaced();

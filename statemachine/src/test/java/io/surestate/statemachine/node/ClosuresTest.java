@@ -97,6 +97,22 @@ class ClosuresTest {
         assertThat(status().getCordon().getDrain()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"bad GPU, true", "'', false", "kernel upgrade, false"})
+    void aCordonWithAReasonOfItsOwnOutlastsADrain(String reason, boolean stays) {
+        raise(FeatureLevels.CLOSURES);
+        List<Envelope> both = List.of(Commands.cordon("n1", reason), Commands.drain("n1", 0));
+        for (List<Envelope> commands : List.of(both, both.reversed())) {
+            commands.forEach(cluster::run);
+
+            undrain("");
+
+            assertThat(status().hasCordon()).isEqualTo(stays);
+            assertThat(status().getCordon().getDrain()).isFalse();
+            cluster.run(Commands.uncordon("n1", false));
+        }
+    }
+
     @Test
     void aCheckDrainsAndOpensBesideAnOperatorsCordon() {
         raise(FeatureLevels.CLOSURES);

@@ -10,6 +10,7 @@ import io.surestate.api.v1.NodeUpdate;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.UpdateState;
 import io.surestate.log.v1.ChangeCordons;
+import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.Outcome;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -35,8 +35,8 @@ public final class ClosureRules {
 
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, Maintenance> maintenances = new TreeMap<>();
-    /** Maps a node to the operators, programs and domains that have closed it. */
-    private final Map<String, Set<String>> owners = new HashMap<>();
+    /** Maps a node to the cordons and drains of operators, programs and domains, and those to their reasons. */
+    private final Map<String, Map<String, String>> owners = new HashMap<>();
 
     private final Set<String> requests = new HashSet<>();
     /** Maps a maintenance and a node to the id of its last order. */
@@ -107,7 +107,7 @@ public final class ClosureRules {
             for (NodeUpdate update : batch.getUpdatesList()) {
                 if (update.getState() == UpdateState.UPDATE_STATE_ORDERED
                         || update.getState() == UpdateState.UPDATE_STATE_FAILED) {
-                    ownersOf(update.getNode()).add(HANDED_OVER);
+                    ownersOf(update.getNode()).put(HANDED_OVER, "");
                     seen.accept("handed-over");
                 }
             }
@@ -122,8 +122,7 @@ public final class ClosureRules {
             return;
         }
         if (command.hasCordonNode()) {
-            ownersOf(command.getCordonNode().getNode())
-                    .add(command.getCordonNode().getOwner());
+            close(command.getCordonNode());
         } else if (command.hasUncordonNode()) {
             open(
                     command.getUncordonNode().getNode(),
@@ -138,20 +137,34 @@ public final class ClosureRules {
                         change.getOwners(index),
                         change.getUncordon().getDrain());
             } else if (outcome.getChangedCordons().getRefused() == 0) {
-                ownersOf(change.getNodes(index)).add(change.getOwners(index));
+                close(change.getCordon().toBuilder()
+                        .setNode(change.getNodes(index))
+                        .setOwner(change.getOwners(index))
+                        .build());
             }
         }
     }
 
+    /** A cordon and a drain of one owner are one closure if they have the same reason. */
+    private void close(CordonNode command) {
+        Map<String, String> reasons = ownersOf(command.getNode());
+        reasons.put(wish(command.getOwner(), command.getDrain()), command.getReason());
+        reasons.remove(wish(command.getOwner(), false), reasons.get(wish(command.getOwner(), true)));
+    }
+
+    private static String wish(String owner, boolean drain) {
+        return (owner.isEmpty() ? "an operator" : owner) + (drain ? " for a drain" : " for a cordon");
+    }
+
     private void open(String node, String owner, boolean drain) {
-        ownersOf(node).remove(owner);
+        ownersOf(node).remove(wish(owner, drain));
         if (owner.isEmpty() && !drain) {
             ownersOf(node).remove(HANDED_OVER);
         }
     }
 
-    private Set<String> ownersOf(String node) {
-        return owners.computeIfAbsent(node, first -> new TreeSet<>());
+    private Map<String, String> ownersOf(String node) {
+        return owners.computeIfAbsent(node, first -> new TreeMap<>());
     }
 
     private Optional<String> wantedClosedBy(Node node) {
@@ -162,9 +175,8 @@ public final class ClosureRules {
         if (node.getStatus().getPoolMember().getPhase() == PoolPhase.POOL_PHASE_STOPPING) {
             return Optional.of("its pool");
         }
-        return ownersOf(node.getName()).stream()
+        return ownersOf(node.getName()).keySet().stream()
                 .findFirst()
-                .map(owner -> owner.isEmpty() ? "an operator" : owner)
                 .or(() -> maintenances.values().stream()
                         .filter(one -> !Maintenances.isFinished(one) && isRepairing(one, node.getName()))
                         .findFirst()

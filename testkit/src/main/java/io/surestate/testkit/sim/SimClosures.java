@@ -30,6 +30,7 @@ record SimClosures(SimWorld world) {
         Envelope.Builder command = world.random().nextInt(CLOSES_ONE_IN) == 0
                 ? Envelope.newBuilder()
                         .setCordonNode(CordonNode.newBuilder()
+                                .setReason(drain ? "firmware" : "fan")
                                 .setNode(node)
                                 .setOwner(owner)
                                 .setDrain(drain))

@@ -150,7 +150,7 @@ final class SimOperator {
     private void open(NodeEntry entry) {
         String name = entry.node().getName();
         List<Closure> requested = entry.node().getStatus().getClosuresList().stream()
-                .filter(closure -> closure.getKind() == Closures.kindOf(closure.getOwner()))
+                .filter(Closures::isRequested)
                 .toList();
         for (Closure closure : requested.isEmpty() ? List.of(Closure.getDefaultInstance()) : requested) {
             world.events().note("uncordon " + name);

@@ -129,34 +129,40 @@ class RackOperationTest {
                         .err())
                 .contains("fake-00004 stays drained until ssctl node undrain --domain ");
         assertThat(ssctl.succeed("node undrain fake-00005")).contains("stays cordoned until");
-        assertThat(ssctl.succeed("node undrain fake-00006 --owner nvlink=r1")).contains("is no longer drained");
+        assertThat(ssctl.succeed("node undrain fake-00006 --owner r1")).contains("is no longer drained");
         assertThat(cordoned()).hasSize(TRAYS - 1);
 
         assertThat(ssctl.succeed("node undrain --domain r1"))
-                .contains("fake-00001 stays cordoned until ssctl node uncordon NODE (gpu)");
+                .contains("fake-00001 stays cordoned until ssctl node uncordon fake-00001 (gpu)");
         assertThat(cordoned()).containsExactly("fake-00001", "fake-00002");
         ssctl.succeed("node undrain fake-00002 --owner burn-in");
         ssctl.succeed("slurm scontrol update NodeName=fake-00001 State=RESUME");
         assertThat(cordoned()).isEmpty();
     }
 
-    @Test
-    void theDrainOfADomainEndsAfterItsNodesHaveChangedTheirClique() throws IOException {
-        String before = SimulatedRacks.domain(racks.nodes().get(0));
-        for (int moved : List.of(2, TRAYS)) {
-            ssctl.succeed("node drain --domain-of fake-00017");
-            for (int tray = 0; tray < moved; tray++) {
-                racks.set(tray, "clique " + moved);
-            }
-            eventually(() -> assertThat(racks.nodes().subList(0, moved))
-                    .extracting(SimulatedRacks::domain)
-                    .doesNotContain(before)
-                    .allMatch(domain -> domain.endsWith("." + moved)));
-
-            ssctl.succeed("node undrain --domain-of fake-00017");
-
-            assertThat(cordoned()).isEmpty();
+    private void moveToClique(int trays, int clique) throws IOException {
+        for (int tray = 0; tray < trays; tray++) {
+            racks.set(tray, "clique " + clique);
         }
+        eventually(() -> assertThat(racks.nodes().subList(0, trays))
+                .extracting(SimulatedRacks::domain)
+                .allMatch(domain -> domain.endsWith("." + clique)));
+    }
+
+    @Test
+    void theDrainOfADomainCanEndAfterItsNodesHaveChangedTheirClique() throws IOException {
+        ssctl.succeed("node drain --domain-of fake-00017");
+        moveToClique(2, 1);
+        ssctl.succeed("node undrain --domain-of fake-00017");
+        assertThat(cordoned()).isEmpty();
+
+        ssctl.succeed("node drain --domain-of fake-00000 --reason cable");
+        moveToClique(TRAYS, 2);
+        String advice = ssctl.succeed("node undrain --domain-of fake-00000");
+        assertThat(cordoned()).containsExactly("fake-00000", "fake-00001");
+
+        ssctl.succeed(advice.replaceFirst("(?s).* until ssctl (.*) \\(cable\\).*", "$1"));
+        assertThat(cordoned()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.node.Closures;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.NodeState;
@@ -106,7 +107,8 @@ record NodeActions(Driver driver) {
                 driver.cluster.apply(Envelope.newBuilder()
                         .setUncordonNode(UncordonNode.newBuilder()
                                 .setNode(host.name())
-                                .setDrain(node(host).draining())));
+                                .setDrain(Closures.requestedBy(node(host).node().getStatus(), "", true)
+                                        .isPresent())));
             }
         }
     }

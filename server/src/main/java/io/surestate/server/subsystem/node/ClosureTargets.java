@@ -3,7 +3,6 @@ package io.surestate.server.subsystem.node;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.node.DomainNames;
 import io.surestate.api.v1.Closure;
-import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.Node;
 import io.surestate.log.v1.ChangeCordons;
 import io.surestate.server.api.Problems;
@@ -50,25 +49,15 @@ final class ClosureTargets {
                     .forEach(node -> targets.add(new Target(node.getName(), path)));
         }
         if (opens) {
-            state.cordonedNodes().forEach(entry -> addMoved(targets, entry.node(), paths, domains));
+            state.cordonedNodes().forEach(entry -> addMoved(targets, entry.node(), paths));
         }
     }
 
-    /** A node may have left the domain that closed it. And a domain may have got another id, as a rack does with new firmware. */
-    private static void addMoved(Set<Target> targets, Node node, Set<String> paths, DomainNames domains) {
-        for (Closure closure : node.getStatus().getClosuresList()) {
-            String owner = closure.getOwner();
-            if (closure.getKind() == ClosureKind.CLOSURE_KIND_DOMAIN
-                    && (paths.contains(owner)
-                            || (domains.path(owner).isEmpty() && paths.contains(successor(owner, node))))) {
-                targets.add(new Target(node.getName(), owner));
-            }
-        }
-    }
-
-    /** Returns the path of the node's present domain at the level of this path, or an empty text. */
-    private static String successor(String path, Node node) {
-        String outer = path.substring(0, path.lastIndexOf('='));
-        return DomainNames.pathAt(node, outer.substring(outer.lastIndexOf('/') + 1));
+    /** A node may have left the domain that has closed it. */
+    private static void addMoved(Set<Target> targets, Node node, Set<String> paths) {
+        node.getStatus().getClosuresList().stream()
+                .map(Closure::getOwner)
+                .filter(paths::contains)
+                .forEach(owner -> targets.add(new Target(node.getName(), owner)));
     }
 }

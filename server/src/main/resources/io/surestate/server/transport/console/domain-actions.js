@@ -11,10 +11,9 @@ const WINDOW = [
 
 /** @param {string} subject names the domain @param {import('./store.js').FabricNode[]} members */
 export function domainActions(path, subject, members) {
-  // Below feature level 14 a node has only its cordon. A domain's path may have changed since its drain, but not its level.
-  const level = (text) => text.slice(text.lastIndexOf('/') + 1, text.lastIndexOf('='));
+  // Below feature level 14 a node has only its cordon.
   const drained = members.filter(({ status: { closures, cordon } }) =>
-    closures?.some(({ kind, owner, drain }) => drain && kind === 'DOMAIN' && level(owner) === level(path)) ?? cordon?.drain);
+    closures?.some(({ owner, drain }) => drain && owner === path) ?? cordon?.drain);
   const reservation = ({ start, tenants, ...window }) =>
     ({ ...window, nodes: [path], start: start && new Date(start).toISOString(), tenants: tenants?.split(/[\s,]+/).filter(Boolean) });
   return [

@@ -87,7 +87,7 @@ function nodeActions({ name, status }) {
   const action = (label, effect, more) =>
     ({ label, effect, subject: `node ${name}`, route: path`nodes/${name}:${label.toLowerCase()}`, ...more });
   const closures = closuresOf(status);
-  const own = closures.find(({ kind, owner }) => kind === 'OPERATOR' && !owner);
+  const own = closures.findLast(({ kind, owner }) => kind === 'OPERATOR' && !owner);
   const opens = own || closures.some(({ kind, handedOver }) => handedOver || kind === 'HEALTH');
   return [
     !own && action('Cordon', 'Nothing new is placed on it. What runs there goes on.', { reason: true }),
