@@ -3,6 +3,7 @@ package io.surestate.agent.dataset;
 import io.surestate.agent.cache.DiskCache;
 import io.surestate.agent.cache.Pins;
 import io.surestate.agent.cache.Space;
+import io.surestate.agent.files.HeldFiles;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.api.Names;
 import io.surestate.api.Words;
@@ -119,9 +120,9 @@ public final class DataSetCache {
 
     /** Throws unless a task could open the source now. It blocks until the file system answers or the task has ended. */
     void check(TaskView view, String source, CompletableFuture<Void> ended) throws IOException {
-        try (Source reader = new Source(settings, view, source)) {
-            var _ = ended.thenRun(reader::kill);
-            reader.check();
+        try (HeldFiles files = new HeldFiles(settings.launcher(), view.account())) {
+            var _ = ended.thenRun(files::kill);
+            Source.check(files, view, source);
         }
     }
 

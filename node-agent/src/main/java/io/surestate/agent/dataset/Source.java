@@ -1,13 +1,17 @@
 package io.surestate.agent.dataset;
 
 import io.surestate.agent.cache.Space;
+import io.surestate.agent.copier.CopierMain;
+import io.surestate.agent.files.HeldFiles;
 import io.surestate.agent.files.MountTable;
 import io.surestate.agent.host.Account;
-import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.api.limits.StagingLimits;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * One process of {@code Launcher/DataSet.pm}, which reads a data set with the rights of a task's account. It serves either {@link #check},
- * or {@link #measure} and then {@link #copyTo}. Only {@link #kill} is thread-safe, and any other call may never return.
+ * One process of {@link CopierMain}, which reads a data set with the rights of a task's account. It serves {@link #measure} and then
+ * {@link #copyTo}. Only {@link #kill} is thread-safe, and any other call may never return.
  */
 final class Source implements AutoCloseable {
     private static final String HIDDEN =
@@ -50,27 +54,48 @@ final class Source implements AutoCloseable {
                 .forEach(mount -> request.addAll(List.of(mount.point().toString(), mount.reason())));
         request.add("");
         ProcessBuilder builder = new ProcessBuilder(
-                        Tools.path("perl").map(Path::toString).orElse("perl"),
-                        settings.launcher().toAbsolutePath().toString(),
-                        "data-set")
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xms16m",
+                        "-Xmx2g",
+                        "-Xmn8m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:-UsePerfData",
+                        "-Xlog:disable",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        Path.of(URI.create(CopierMain.class
+                                        .getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toString()))
+                                .toString(),
+                        CopierMain.class.getName())
+                .directory(new File("/"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().clear();
         process = builder.start();
         lines = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Throws unless the task could open the top of the data set. */
-    void check() throws IOException {
-        var _ = begin("check");
+    /** Throws unless the task could open the top of the data set. That takes a smaller process than a copy. */
+    static void check(HeldFiles files, TaskView view, String path) throws IOException {
+        HeldFiles.Held top = files.open(path);
+        if (view.hides(top.real())) {
+            throw new IOException(path + ": " + HIDDEN);
+        }
+        if (top.attributes().isDirectory()) {
+            var _ = files.nextNames(top);
+        } else if (top.attributes().isRegularFile()) {
+            files.read(top, 0, 0, OutputStream.nullOutputStream());
+        } else {
+            throw new IOException(path + ": a special file (expected: a file or a directory)");
+        }
     }
 
     /** Returns the space that a copy takes, as far as the attributes of the files tell. */
     Space measure() throws IOException {
-        return begin("copy");
-    }
-
-    private Space begin(String use) throws IOException {
-        send(use, String.join("\0", request));
+        send(String.join("\0", request));
         return next(any -> {}).space();
     }
 

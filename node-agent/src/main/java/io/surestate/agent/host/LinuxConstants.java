@@ -11,8 +11,6 @@ public final class LinuxConstants {
             AT_EMPTY_PATH 0x1000
             AT_FDCWD -100
             AT_RECURSIVE 0x8000
-            AT_STATX_FORCE_SYNC 0x2000
-            AT_SYMLINK_NOFOLLOW 0x100
             BPF_CGROUP_DEVICE 6
             BPF_F_ALLOW_MULTI 2
             BPF_PROG_ATTACH 8
@@ -25,7 +23,6 @@ public final class LinuxConstants {
             CLONE_NEWNS 0x20000
             CLONE_NEWPID 0x20000000
             CLONE_NEWUSER 0x10000000
-            FUSE_SUPER_MAGIC 0x65735546
             LOCK_EX 2
             LOCK_NB 4
             LOCK_SH 1
@@ -60,17 +57,13 @@ public final class LinuxConstants {
             RLIMIT_STACK 3
             SECCOMP_FILTER_FLAG_SPEC_ALLOW 4
             SECCOMP_SET_MODE_FILTER 1
-            SEEK_DATA 3
-            SEEK_HOLE 4
             SIGKILL 9
             SIG_SETMASK 2
             SIGXFSZ 25
-            STATX_BASIC_STATS 0x7ff
             S_IFCHR 020000
             TIOCGPTN 0x80045430
             TIOCSPGRP 0x5410
             TIOCSPTLCK 0x40045431
-            UTIME_OMIT 0x3ffffffe
             WNOHANG 1
             WUNTRACED 2
             """;
@@ -78,7 +71,6 @@ public final class LinuxConstants {
     /** Each system call has its number on x86-64, and then that on ARM64. */
     private static final String CALLS = """
             bpf 321 280
-            linkat 265 37
             mknodat 259 33
             mount 165 40
             mount_setattr 442 442
@@ -89,7 +81,6 @@ public final class LinuxConstants {
             rt_sigprocmask 14 135
             prlimit64 302 261
             seccomp 317 277
-            sendfile 40 71
             setgroups 116 159
             setns 308 268
             setresgid 119 149
@@ -97,10 +88,8 @@ public final class LinuxConstants {
             setsid 112 157
             setxattr 188 5
             statfs 137 43
-            statx 332 291
             umount2 166 39
             unshare 272 97
-            utimensat 280 88
             """;
 
     private LinuxConstants() {}

@@ -21,8 +21,6 @@ public final class LauncherScripts {
             "ImageMount",
             "Checkpoints",
             "Launcher/UserFiles",
-            "Launcher/SourceTree",
-            "Launcher/DataSet",
             "Launcher/Common",
             "Launcher/Exec",
             "Launcher/Task",

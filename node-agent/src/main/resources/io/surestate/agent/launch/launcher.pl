@@ -8,7 +8,6 @@
 #   launcher.pl forward-container PID PORT DOOR ...  runs that with the network, account and cgroups of a container's process.
 #   launcher.pl sandbox|archive ...    calls supervise or archive of Sandbox.pm.
 #   launcher.pl files                  makes the agent's calls on users' paths; see Launcher/UserFiles.pm.
-#   launcher.pl data-set               copies a data set; see Launcher/DataSet.pm.
 #
 # A process loads all that it needs of the modules in Launcher when it starts, so an upgrade of the agent may replace them while it
 # runs. They take their constants from the generated module Linux, because POSIX would double a launcher's memory and slow each fork.
@@ -33,7 +32,6 @@ my %uses = (
     sandbox             => sub { run_helper(sub { Sandbox::supervise(@ARGV) }) },
     archive             => sub { fail(attempt(sub { Sandbox::archive(@ARGV) })) },
     files               => sub { require Launcher::UserFiles; Launcher::UserFiles::serve() },
-    'data-set'          => sub { require Launcher::DataSet; Launcher::DataSet::serve() },
 );
 my $use = shift @ARGV;
 $uses{$use}->(@ARGV);

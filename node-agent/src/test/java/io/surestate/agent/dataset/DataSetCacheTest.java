@@ -218,8 +218,9 @@ class DataSetCacheTest {
 
     @Test
     void manyAndLargeFilesArriveWhole() throws IOException {
-        cache = cacheOf(8 << 20);
+        cache = cacheOf(16 << 20);
         shell("cd model; touch $(seq 600) ... 'a: b'; head -c 4500000 /dev/urandom >sub/large; mkdir empty");
+        shell("cd model; for n in $(seq 150); do mkdir d$n; echo $n >d$n/f; ln d$n/f z$n; done");
 
         assertThat(shell("diff -r model " + use("model"))).isEmpty();
     }
@@ -341,7 +342,7 @@ class DataSetCacheTest {
     void theAccountCannotReachACopyThatIsUnderWay() throws IOException {
         assumeTrue(ROOT, "only root can read as another account");
         var _ = copyWithPause("""
-                helper=$(grep -lx "$0/lib/launcher.p[l]" -z /proc/[0-9]*/cmdline 2>/dev/null | cut -d/ -f3)
+                helper=$(ls -l /proc/[0-9]*/fd/* 2>/dev/null | sed -n "s#.* /proc/\\([0-9]*\\)/fd/.* $0/cache/data\\$#\\1#p")
                 setpriv --reuid 65534 --regid 65534 --clear-groups sh -c \\
                   "kill -0 $helper; ls /proc/$helper/fd/; ls cache/data" 2>tries || true
                 """);
@@ -413,6 +414,16 @@ class DataSetCacheTest {
         cache.release(id("b"));
 
         assertThatThrownBy(() -> use("c")).hasMessageContaining("no room");
+        assertThat(unused).isDirectory();
+    }
+
+    @Test
+    void nothingIsEvictedForASourceWithAnUnreadableFile() throws IOException {
+        shell("head -c 4M /dev/zero >c/file; touch c/z; chmod 0 c/z");
+        Path unused = use("a");
+        cache.release(id("a"));
+
+        assertThatThrownBy(() -> use("c")).hasMessageContaining("c/z: Permission denied");
         assertThat(unused).isDirectory();
     }
 

@@ -37,7 +37,7 @@ public final class SingleCordon {
         closures.add(closure.setKind(ClosureKind.CLOSURE_KIND_MAINTENANCE)
                 .setOwner(cordon.getMaintenance())
                 .build());
-        return closures;
+        return List.copyOf(closures);
     }
 
     /** Only the text tells an operator's cordon from one that a maintenance or a pool has left, or from a drain in Kubernetes. */
