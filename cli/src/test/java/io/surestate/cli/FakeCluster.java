@@ -450,10 +450,13 @@ public final class FakeCluster implements AutoCloseable {
                     request,
                     caller,
                     GetNodeResponse.newBuilder()
-                            .setNode(Samples.node().toBuilder().setName(request.getName())).setUsage(Samples.usage()).build());
- }
+                            .setNode(Samples.node().toBuilder().setName(request.getName()))
+                            .setUsage(Samples.usage())
+                            .build());
+        }
 
- @Override public void fenceNode(FenceNodeRequest request, StreamObserver<FenceNodeResponse> caller) {
+        @Override
+        public void fenceNode(FenceNodeRequest request, StreamObserver<FenceNodeResponse> caller) {
             scripted(
                     request,
                     caller,

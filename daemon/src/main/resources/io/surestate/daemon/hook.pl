@@ -33,7 +33,7 @@ sub take_lock {
 my $locked = take_lock();
 
 # Returns the pid of a process that shares the lock, and a pipe on which it expects the hook's pid. If the pipe closes because this
-# supervisor has died, it kills the hook's process group, and keeps the lock until that is gone.
+# supervisor has ended, it kills the hook's process group, and keeps the lock until that is gone.
 sub start_guard {
     pipe my $from, my $to or die "pipe: $!\n";
     my $pid = fork // die "fork: $!\n";
@@ -48,7 +48,7 @@ sub start_guard {
 # A shutdown sends SIGTERM to every process, and then leaves time for the record.
 my $terminated;
 $SIG{TERM} = sub { $terminated = 1 } if $record_path;
-my ($guard, $to_guard) = $record_path ? start_guard() : ();
+my ($guard, $to_guard) = start_guard();
 
 # Returns the hook's pid, and the pipes of its input, output and errors.
 sub start {
@@ -58,7 +58,7 @@ sub start {
     my $pid = fork // die "fork: $!\n";
     if (!$pid) {
         POSIX::setsid();
-        syswrite $to_guard, $$ if $guard;
+        syswrite $to_guard, $$;
         open STDIN, '<&', $in and open STDOUT, '>&', $out_end and open STDERR, '>&', $err_end or POSIX::_exit(126);
         no warnings 'exec';
         exec { $program } $program;
@@ -118,7 +118,6 @@ sub await_hook {
 my $end = await_hook();
 kill KILL => -$hook;
 kill KILL => $hook unless $end;
-kill KILL => $guard and waitpid $guard, 0 if $guard;
 
 # A process that has left the hook's session may write for ever, or never close its end.
 for (1 .. 32) { exchange(0) or last }
@@ -126,12 +125,6 @@ my $result = conclude($end || 'timeout');
 
 my $until = now() + KILL_SECONDS;
 pause() while (waitpid($hook, WNOHANG), kill 0, -$hook) && !$end && now() < $until;
-if (!$end && kill(0, -$hook) && !(fork // 1)) {
-    # Stuck in the kernel. Holding the lock keeps further runs from piling up behind it.
-    close STDOUT;
-    close STDERR;
-    POSIX::setsid();
-    sleep 1 while kill 0, -$hook;
-    POSIX::_exit(0);
-}
+# A hook that is stuck in the kernel keeps its guard, so that further runs do not pile up behind it.
+kill KILL => $guard and waitpid $guard, 0 if $end || !kill 0, -$hook;
 print $result;

@@ -46,12 +46,24 @@ class LayeringTest {
                 .that()
                 .doNotHaveSimpleName("AgentThreads")
                 .and()
-                .doNotHaveSimpleName("AgentMain").and().doNotHaveSimpleName("CopierMain").should().dependOnClassesThat().haveFullyQualifiedName("java.util.concurrent.Executors").check(CLASSES);
+                .doNotHaveSimpleName("AgentMain")
+                .and()
+                .doNotHaveSimpleName("CopierMain")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.concurrent.Executors")
+                .check(CLASSES);
     }
 
     @Test
     void theCopierNeedsOnlyTheJdk() {
-        noClasses().that().resideInAPackage("..agent.copier").should().dependOnClassesThat().resideOutsideOfPackages("..agent.copier", "java..", "org.jspecify..").check(CLASSES);
+        noClasses()
+                .that()
+                .resideInAPackage("..agent.copier")
+                .should()
+                .dependOnClassesThat()
+                .resideOutsideOfPackages("..agent.copier", "java..", "org.jspecify..")
+                .check(CLASSES);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Copies the content of files, and keeps their holes. Thread-safe. */
 final class FileCopy {
-    static final int BUFFER_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 1 << 20;
     private static final long PART_BYTES = 16 << 20;
     private static final int CREATE_NEW = 01 | 0100 | 0200;
     private static final long UTIME_OMIT = (1L << 30) - 2;
@@ -44,13 +44,11 @@ final class FileCopy {
         }
     }
 
-    /** Copies a file that needs no more than the granted space, and returns it with the status that it had. It leaves any other. */
-    Optional<Entry> copyIfSmall(Entry entry, int into) throws IOException {
+    /** Copies a file without holes that needs no more than the granted space, and returns it with the status that it had. It leaves any other. */
+    Optional<Entry> copyIfGranted(Entry entry, int into) throws IOException {
         try (SourceFiles.Open from = files.open(entry)) {
             Status status = from.status();
-            return status.isDense()
-                            && status.size() <= BUFFER_BYTES
-                            && progress.claimGranted(Status.inBlocks(status.size()), 0)
+            return status.isDense() && progress.claimGranted(Status.inBlocks(status.size()), 0)
                     ? Optional.of(copy(entry, from, into, true))
                     : Optional.empty();
         }

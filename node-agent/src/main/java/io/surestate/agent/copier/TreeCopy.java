@@ -83,7 +83,7 @@ final class TreeCopy {
         }
     }
 
-    /** The walk makes the directories. Workers meanwhile copy the small files, which wait mostly for their server. */
+    /** The walk makes the directories. Workers meanwhile copy the files, since one at a time would mostly wait for its server. */
     private final class Writing implements SourceTree.Visitor {
         private final Deque<Integer> directories = new ArrayDeque<>();
         private int top;
@@ -97,10 +97,10 @@ final class TreeCopy {
             int into = directories.element();
             progress.claim(entry.overhead(), 1);
             progress.advance(entry.overhead());
-            if (entry.kind() == Entry.Kind.FILE && entry.status().size() <= FileCopy.BUFFER_BYTES) {
+            if (entry.kind() == Entry.Kind.FILE) {
                 pipeline.add(
                         entry.path(),
-                        () -> content.copyIfSmall(entry, into),
+                        () -> content.copyIfGranted(entry, into),
                         copied -> stamps.add((copied.isPresent() ? copied.get() : make(entry, into)).stamp()));
                 return;
             }

@@ -111,11 +111,6 @@ sub mounts_of {
     return join "\n", map { @{ $request->{$_} // [] } } qw(source target flags);
 }
 
-sub has_mounts {
-    my ($self, $request) = @_;
-    return $self->config->{mounts}[0] eq mounts_of($request);
-}
-
 # Records a container that has started. One that is kept outlasts its steps.
 sub publish {
     my ($self, $request, $keep, @fields) = @_;

@@ -40,11 +40,6 @@ sub escaped {
     return ($text // '') =~ s/([%\s])/sprintf '%%%02X', ord $1/ger;
 }
 
-sub value_of {
-    my ($self, $key) = @_;
-    return ($self->{pmi}->get(escaped($key)) // return) =~ s/%(..)/chr hex $1/ger;
-}
-
 sub put_attribute {
     my ($self, $key, $value) = @_;
     $self->{attributes}{$key} = $value;
@@ -62,7 +57,7 @@ sub answer {
         'finalize'         => sub { () },
         'job-getid'        => sub { (jobid => $self->{'job-id'} // 'step') },
         'kvs-put'          => sub { $pmi->put(escaped($key), escaped($request{value})) },
-        'kvs-get'          => sub { found(scalar $self->value_of($key)) },
+        'kvs-get'          => sub { found(map { s/%(..)/chr hex $1/ger } scalar($self->{pmi}->get(escaped($key))) // ()) },
         'info-getjobattr'  => sub { found($key eq 'universeSize' ? $self->{size} : $key eq 'PMI_process_mapping' ? $pmi->get($key) : undef) },
         'info-putnodeattr' => sub { $self->put_attribute($key, $request{value} // '') },
         'info-getnodeattr' => sub { found($self->{attributes}{$key}) },

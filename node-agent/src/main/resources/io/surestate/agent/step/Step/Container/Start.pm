@@ -51,7 +51,7 @@ sub start {
 sub join_running {
     my ($container, $request) = @_;
     my $name = $request->{name}[0];
-    report(warning => "container $name runs already, and keeps its mounts") if $request->{source} && !$container->has_mounts($request);
+    report(warning => "container $name runs already, and keeps its mounts") if $request->{source} && $container->config->{mounts}[0] ne Step::Container::mounts_of($request);
     report(warning => "container $name runs already, and stays writable") if $request->{'read-only'} && !$container->config->{'read-only'};
     $container->add_step;
     return 0;
