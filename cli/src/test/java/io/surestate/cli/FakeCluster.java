@@ -476,7 +476,10 @@ public final class FakeCluster implements AutoCloseable {
             scripted(
                     request,
                     caller,
-                    UncordonNodeResponse.newBuilder().setRevision(80).build());
+                    UncordonNodeResponse.newBuilder()
+                            .setNode(Node.newBuilder().setName(request.getName()))
+                            .setRevision(80)
+                            .build());
         }
 
         @Override
