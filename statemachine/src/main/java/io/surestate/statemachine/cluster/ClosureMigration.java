@@ -1,5 +1,6 @@
 package io.surestate.statemachine.cluster;
 
+import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.api.Roles;
 import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.node.Closures;
@@ -32,11 +33,7 @@ final class ClosureMigration {
         NodeStatus.Builder status = node.getStatus().toBuilder();
         Closures.set(status, Closures.of(status).stream());
         if (status.getPoolMember().getPhase() == PoolPhase.POOL_PHASE_STOPPING) {
-            Closure.Builder stop = Closure.newBuilder()
-                    .setKind(ClosureKind.CLOSURE_KIND_POOL)
-                    .setPrincipal(Roles.LEADER)
-                    .setReason("pool " + node.getSpec().getPool() + " is switching it off");
-            Closures.put(status, stop, txn.timestampMillis());
+            Closures.put(status, ScalePoolHandler.closure(node.getSpec().getPool()), txn.timestampMillis());
         }
         new HealthEdit(txn, status).commit();
         txn.put(node.toBuilder().setStatus(status));

@@ -140,23 +140,22 @@ public final class ScalePoolHandler {
         if (failed) {
             status.getPoolMemberBuilder().setFailedMillis(Math.max(1, txn.timeMillis()));
         }
-        String reason = "pool " + pool.getName() + " is switching it off";
-        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
-            Closures.put(
-                    status,
-                    Closure.newBuilder()
-                            .setKind(ClosureKind.CLOSURE_KIND_POOL)
-                            .setPrincipal(Roles.LEADER)
-                            .setReason(reason),
-                    txn.timestampMillis());
+        Closure.Builder closure = closure(pool.getName());
+ if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+ Closures.put(status, closure, txn.timestampMillis());
         } else if (!status.hasCordon() || status.getCordon().getAutomatic()) {
             status.setCordon(Cordon.newBuilder()
                     .setPool(true)
                     .setPrincipal(Roles.LEADER)
                     .setSinceMillis(Math.max(1, txn.timestampMillis()))
-                    .setReason(reason));
+                    .setReason(closure.getReason()));
         }
         txn.put(node);
+    }
+
+    /** Returns the closure of a node that this pool is switching off. */
+    public static Closure.Builder closure(String pool) {
+        return Closure.newBuilder().setKind(ClosureKind.CLOSURE_KIND_POOL).setPrincipal(Roles.LEADER).setReason("pool " + pool + " is switching it off");
     }
 
     /** The node becomes a planned one, so that any machine may take its name. */
