@@ -105,13 +105,18 @@ final class Source implements AutoCloseable {
      * @param progress is told from time to time how much has been written
      */
     Space copyTo(Path home, Growth growth, Consumer<Space> progress) throws IOException {
-        send(home.toAbsolutePath().toString());
-        Line line = next(progress);
-        for (; line.word().equals("need"); line = next(progress)) {
-            Space granted = growth.grant(line.space());
-            send(Long.toString(granted.bytes()), Long.toString(granted.files()));
+        try {
+            send(home.toAbsolutePath().toString());
+            Line line = next(progress);
+            for (; line.word().equals("need"); line = next(progress)) {
+                Space granted = growth.grant(line.space());
+                send(Long.toString(granted.bytes()), Long.toString(granted.files()));
+            }
+            return line.space();
+        } finally {
+            // The caller deletes a copy that has failed, so no worker may still write to it.
+            var _ = process.destroyForcibly().onExit().join();
         }
-        return line.space();
     }
 
     private void send(String... fields) throws IOException {

@@ -1,11 +1,7 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.statemachine.pool.ScalePoolHandler;
-import io.surestate.api.Roles;
 import io.surestate.api.maintenance.Maintenances;
 import io.surestate.api.node.Closures;
-import io.surestate.api.v1.Closure;
-import io.surestate.api.v1.ClosureKind;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeStatus;
@@ -14,6 +10,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.maintenance.InferredUpdates;
+import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.NodeEntry;
 

@@ -141,8 +141,8 @@ public final class ScalePoolHandler {
             status.getPoolMemberBuilder().setFailedMillis(Math.max(1, txn.timeMillis()));
         }
         Closure.Builder closure = closure(pool.getName());
- if (txn.hasLevel(FeatureLevels.CLOSURES)) {
- Closures.put(status, closure, txn.timestampMillis());
+        if (txn.hasLevel(FeatureLevels.CLOSURES)) {
+            Closures.put(status, closure, txn.timestampMillis());
         } else if (!status.hasCordon() || status.getCordon().getAutomatic()) {
             status.setCordon(Cordon.newBuilder()
                     .setPool(true)
@@ -155,7 +155,10 @@ public final class ScalePoolHandler {
 
     /** Returns the closure of a node that this pool is switching off. */
     public static Closure.Builder closure(String pool) {
-        return Closure.newBuilder().setKind(ClosureKind.CLOSURE_KIND_POOL).setPrincipal(Roles.LEADER).setReason("pool " + pool + " is switching it off");
+        return Closure.newBuilder()
+                .setKind(ClosureKind.CLOSURE_KIND_POOL)
+                .setPrincipal(Roles.LEADER)
+                .setReason("pool " + pool + " is switching it off");
     }
 
     /** The node becomes a planned one, so that any machine may take its name. */
