@@ -126,5 +126,5 @@ my $result = conclude($end || 'timeout');
 my $until = now() + KILL_SECONDS;
 pause() while (waitpid($hook, WNOHANG), kill 0, -$hook) && !$end && now() < $until;
 # A hook that is stuck in the kernel keeps its guard, so that further runs do not pile up behind it.
-kill KILL => $guard and waitpid $guard, 0 if $end || !kill 0, -$hook;
+waitpid $guard, 0 if ($end || !kill 0, -$hook) && kill KILL => $guard;
 print $result;

@@ -1,5 +1,7 @@
 package io.surestate.agent.copier;
 
+import java.time.Instant;
+
 /**
  * Describes what one name of a source becomes in the copy.
  *
@@ -43,16 +45,13 @@ record Entry(Kind kind, String path, Place place, Status status, String target) 
 
     /** Returns a hash in which any change shows. Unlike the time of modification, nobody can set the time of change back. */
     long stamp() {
-        long state = kind != Kind.FILE
-                ? hash(0, target)
-                : mix(
-                        mix(
-                                mix(
-                                        mix(status.size(), status.changed().getEpochSecond()),
-                                        status.changed().getNano()),
-                                status.modified().getEpochSecond()),
-                        status.modified().getNano());
+        long state =
+                kind == Kind.FILE ? hash(hash(status.size(), status.changed()), status.modified()) : hash(0, target);
         return hash(hash(state, kind.name()), path);
+    }
+
+    private static long hash(long start, Instant time) {
+        return mix(mix(start, time.getEpochSecond()), time.getNano());
     }
 
     private static long hash(long start, String text) {

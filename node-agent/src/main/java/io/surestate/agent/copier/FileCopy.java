@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Copies the content of files, and keeps their holes. Thread-safe. */
@@ -35,7 +36,7 @@ final class FileCopy {
     void awaitTickAfter(Instant changed) throws IOException {
         if (changed.isAfter(settled) && changed.isAfter(recent)) {
             try {
-                Thread.sleep(changed.getNano() == 0 ? 1_100 : 20);
+                Thread.sleep(changed.truncatedTo(ChronoUnit.SECONDS).equals(changed) ? 1_100 : 20);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("stopped");

@@ -41,7 +41,7 @@ final class SourceFiles {
 
     /** Receives a part of a file. */
     interface Extents {
-        /** @param hidesHoles says that the file system does not show its holes, as NFS before 4.2 does not */
+        /** The last argument says that the file system does not show its holes, as NFS before 4.2 does not. */
         void accept(long start, long end, boolean hidesHoles) throws IOException;
     }
 

@@ -10,12 +10,19 @@ import java.util.List;
 record SimClosures(SimWorld world) {
     private static final List<String> OWNERS = List.of("", Closures.KUBERNETES, "rack=a", "hall=east");
     private static final int PAUSE_MILLIS = 600;
+    private static final int CLEANUP_MILLIS = 3_000;
     private static final int CLOSES_ONE_IN = 6;
     private static final int CRASHES_ONE_IN = 3;
 
-    /** The {@link SimOperator} removes what is left when the faults are over. */
+    /** Once the faults are over, it removes the closures that are left. */
     void begin() {
         if (world.faults().over()) {
+            world.client()
+                    .look(state -> state.cordonedNodes().stream()
+                            .filter(node -> node.node().getStatus().getClosuresList().stream()
+                                    .anyMatch(Closures::isRequested))
+                            .forEach(world.operator()::open));
+            world.events().after(CLEANUP_MILLIS, "", this::begin);
             return;
         }
         SimNode machine = world.pick(world.nodes());

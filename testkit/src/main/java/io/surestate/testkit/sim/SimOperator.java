@@ -147,7 +147,7 @@ final class SimOperator {
     }
 
     /** Removes the closures that were asked for. A node without any is uncordoned by name. */
-    private void open(NodeEntry entry) {
+    void open(NodeEntry entry) {
         String name = entry.node().getName();
         List<Closure> requested = entry.node().getStatus().getClosuresList().stream()
                 .filter(Closures::isRequested)

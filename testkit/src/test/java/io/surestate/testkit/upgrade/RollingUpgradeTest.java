@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs of the last release are replaced by those of this version, one after another, while clients submit jobs and a task runs. */
@@ -36,7 +37,7 @@ class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = "n1";
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     @Test
