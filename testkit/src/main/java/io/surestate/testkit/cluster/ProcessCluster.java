@@ -135,8 +135,8 @@ public final class ProcessCluster implements AutoCloseable {
     public void startServer(ServerConfig config, String... options) {
         String yaml = ConfigFile.write(config);
         if (classPaths.containsKey(config.serverId())) {
-            // The last release serves everybody without this key, and refuses a file that has it.
-            yaml = yaml.replace("allowUnauthenticated: true\n", "");
+            // The last release refuses a file that has these keys, and serves everybody without the first.
+            yaml = yaml.replace("allowUnauthenticated: true\n", "").replace("  chat: {}\n", "");
         }
         List<String> arguments = new ArrayList<>(List.of("--config", write(config.serverId(), yaml)));
         arguments.addAll(List.of(options));
