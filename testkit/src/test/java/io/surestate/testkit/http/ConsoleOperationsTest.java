@@ -330,6 +330,8 @@ class ConsoleOperationsTest {
         act("drain", "fan");
         awaitValue("/v1/nodes/fake-00015", "/status/cordon/drain", "true");
         act("undrain", "");
+        awaitValue("/v1/nodes/fake-00015", "/status/cordon/reason", MARKUP);
+        act("uncordon", "");
         browser.awaitText("section", "The node is healthy");
         api.post("/v1/nodes/fake-00015:cordon", "{'reason': '" + MARKUP + "'}").json(200);
     }
