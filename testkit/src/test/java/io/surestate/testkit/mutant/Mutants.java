@@ -168,7 +168,7 @@ final class Mutants {
                 new Mutant(
                         "a failed hook counts as an update",
                         ClosureTrial.class,
-                        1,
+                        2,
                         List.of(core("health.HealthEdit", ".setError(error)", ".clearError()"))),
                 new Mutant(
                         "a gang that moves is promised places that are taken",
