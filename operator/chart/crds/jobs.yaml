@@ -276,7 +276,7 @@ spec:
                     outgrown_memory: {description: "This is another spelling of outgrownMemory.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                     restored: {description: "The job got its request back after another failure, or at its time limit. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 pools: {description: "Run only on nodes of these pools, at most 16. Default: any node.", type: array, items: {type: string}}
-                upload: {description: "The digest of an upload of the submitter, as `ssctl job run --upload` makes it. It is unpacked into each task's own directory; not with `workingDir`. Default: none.", type: string}
+                upload: {description: "A directory, relative to the job file, which `ssctl` or Python sends and replaces by its digest. It is unpacked into each task's own directory; not with `workingDir`. Beside `groups`, it is for each group that has none. Default: none.", type: string}
                 inputs:
                   description: "At most 16 files or directories of earlier jobs, which each task finds in its own directory; not with `workingDir`. Default: none."
                   type: array
@@ -540,7 +540,7 @@ spec:
                           outgrown_memory: {description: "This is another spelling of outgrownMemory.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                           restored: {description: "The job got its request back after another failure, or at its time limit. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       pools: {description: "Its tasks run only on nodes of these pools, at most 16. Default: the job's `pools`.", type: array, items: {type: string}}
-                      upload: {description: "The digest of an upload of the submitter, as `ssctl job run --upload` makes it. It is unpacked into each task's own directory; not with `workingDir`. Default: none.", type: string}
+                      upload: {description: "A directory, relative to the job file, which `ssctl` or Python sends and replaces by its digest. It is unpacked into each task's own directory; not with `workingDir`. Beside `groups`, it is for each group that has none. Default: none.", type: string}
                       inputs:
                         description: "At most 16 files or directories of earlier jobs, which each task finds in its own directory; not with `workingDir`. Default: none."
                         type: array

@@ -2,6 +2,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobManifest;
 import io.surestate.api.v1.JobResource;
 import io.surestate.api.v1.ReplicaEndpoint;
@@ -36,6 +37,7 @@ final class JsonStubs {
                         Job.getDescriptor(),
                         Service.getDescriptor(),
                         ReplicaEndpoint.getDescriptor(),
+                        JobEvent.getDescriptor(),
                         WatchEvent.getDescriptor())
                 .forEach(stubs::result);
         stubs.keywords("JobKeywords", JobManifest.getDescriptor());

@@ -5,7 +5,7 @@ from ._closable import Stream
 from ._errors import JobFailed, SurestateError
 from ._holds import Holds
 from ._services import Services
-from ._types import Changes, Endpoint, Job, JobStatus, Json, Replica, Service, ServiceStatus, Task
+from ._types import Changes, Endpoint, Job, JobEvent, JobStatus, Json, Replica, Service, ServiceStatus, Task
 
 __all__ = [
     "Changes",
@@ -13,6 +13,7 @@ __all__ = [
     "Endpoint",
     "Holds",
     "Job",
+    "JobEvent",
     "JobFailed",
     "JobStatus",
     "Json",

@@ -7,20 +7,22 @@ import os
 import ssl
 import time
 import uuid
-from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 from urllib.parse import quote
 
-from . import _streams
-from ._closable import Stop, Stream
-from ._errors import JobFailed
+from . import _files, _streams, _tasks, _uploads, _usage
+from ._closable import Stream
+from ._errors import JobFailed, SurestateError
 from ._holds import Holds
+from ._logs import Logs
 from ._services import Services
+from ._settings import Identity, resolve
 from ._token import Token
 from ._transport import Transport
-from ._types import Changes, Job, Json, Task
+from ._types import Changes, Job, JobEvent, Json
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -31,10 +33,11 @@ if TYPE_CHECKING:
 class Client:
     """Calls a cluster. A job is named by its name, its uid, or what another method returned.
 
-    url: one or more servers; default SURESTATE_URL, separated by commas.
-    token: default SSCTL_TOKEN or the content of SSCTL_TOKEN_FILE, which is read again for each request. Sent only
-        over https.
-    ca: the cluster's certificate authority; default SSCTL_CA, else those of the system.
+    What is not given comes from the variables of ssctl, and then from its config.yaml.
+
+    url: one or more servers; default SURESTATE_URL, separated by commas, else port 7302 of the servers of ssctl.
+    token: sent only over https. A token file is read again for each request.
+    ca: the cluster's certificate authority; without any, those of the system.
     cert, key: a client certificate, instead of a token.
     timeout: seconds for which a failed request is retried.
     """
@@ -52,16 +55,15 @@ class Client:
     ) -> None:
         if timeout <= 0:
             raise ValueError(f"timeout: {timeout} (expected: seconds above 0)")
-        url = url or os.environ.get("SURESTATE_URL", "")
-        urls = url.replace(",", " ").split() if isinstance(url, str) else url
-        ca = ca or os.environ.get("SSCTL_CA") or None
+        given = Identity(token or "", "", str(cert or ""), str(key or "")) if cert or token is not None else None
+        urls, authority, identity = resolve(url, str(ca or ""), given)
         try:
-            tls = ssl.create_default_context(cafile=ca)
-            if cert:
-                tls.load_cert_chain(cert, key)
+            tls = ssl.create_default_context(cafile=authority or None)
+            if identity.cert:
+                tls.load_cert_chain(identity.cert, identity.key or None)
         except OSError as error:
             raise ValueError(f"ca, cert or key: {error} (expected: paths of PEM files; cert with its key)") from error
-        self._transport = Transport(urls, Token("" if cert and token is None else token), tls, timeout)
+        self._transport = Transport(urls, Token(identity.token, identity.token_file), tls, timeout)
         self._tenant = tenant
 
     @property
@@ -91,17 +93,38 @@ class Client:
 
     def submit(
         self,
-        manifest: Mapping[str, object] | None = None,
+        manifest: Mapping[str, object] | str | os.PathLike[str] | None = None,
         /,
         *,
         request_id: str = "",
         allow_future: bool = False,
         **fields: Unpack[JobKeywords],
     ) -> Job:
-        """Submits a job in the short or full form, given as a mapping, as keywords, or both."""
+        """Submits a job in the short or full form, given as a file or a mapping, as keywords, or both.
+
+        It sends each directory that `upload` names. One in a file is relative to that file; the keyword wins over it.
+        """
+        base = Path()
+        if isinstance(manifest, (str, os.PathLike)):
+            base = Path(manifest).parent
+            manifest = self._transport.call("POST", "jobs:parse", {}, Path(manifest).read_bytes())
         body: Json = {**(manifest or {}), **fields}
-        query = {"tenant": body.get("tenant", self._tenant), "allowFuture": allow_future}
+        tenant = body.get("tenant", self._tenant)
+        if "upload" in fields:
+            base = Path()
+            if "groups" in body and "groups" not in fields:
+                body["groups"] = [{**group, "upload": ""} for group in body["groups"]]
+        body = _uploads.with_digests(self._transport, tenant, body, base)
+        query = {"tenant": tenant, "allowFuture": allow_future}
         return cast(Job, self._transport.call("POST", "jobs", query, body, request_id or str(uuid.uuid4())))
+
+    def upload(self, directory: str | os.PathLike[str], *, exclude: Sequence[str] = (), gitignore: bool = True) -> str:
+        """Sends a directory, and returns its digest, which `upload` of a job can name for ten minutes.
+
+        It leaves out .git, what .gitignore files name, and what `exclude` names in the same syntax.
+        """
+        patterns = [exclude] if isinstance(exclude, str) else exclude
+        return _uploads.send(self._transport, self._tenant, Path(directory), patterns, gitignore)
 
     def get(self, job: str | Job) -> Job:
         """Returns a job with its tasks and, if it waits, the reason."""
@@ -110,6 +133,10 @@ class Client:
     def cancel(self, job: str | Job, *, reason: str = "", request_id: str = "") -> Job:
         """Asks a job to stop; `wait` returns once it has."""
         return self._change(job, "cancel", {"reason": reason}, request_id)
+
+    def resize(self, job: str | Job, count: int, *, group: str = "", request_id: str = "") -> Job:
+        """Sets how many tasks of an elastic group are wanted. `group` is needed if the job has several."""
+        return self._change(job, "resize", {"group": group, "count": count}, request_id)
 
     def update(
         self, job: str | Job, *, time_limit: str | None = None, priority: int | None = None, request_id: str = ""
@@ -150,7 +177,7 @@ class Client:
 
     def wait(self, job: str | Job, *, timeout: float | None = None, check: bool = False) -> Job:
         """Returns the finished job. Raises TimeoutError, and with `check` JobFailed unless it succeeded."""
-        finished = self._poll(job, _is_finished, timeout)
+        finished = self._poll(job, timeout)
         if check and finished["status"]["phase"] != "SUCCEEDED":
             raise JobFailed(finished)
         return finished
@@ -177,36 +204,81 @@ class Client:
             "phases": phases,
             "namePrefix": prefix,
         }
-        filters: Json = {
-            "owners": owner,
-            "startMillis": since and max(0, round(since.timestamp() * 1000)),
-            "endMillis": until and max(1, round(until.timestamp() * 1000)),
-            "summary": summary,
-        }
-        query.update((name, value) for name, value in filters.items() if value)
+        query.update(_window(since, until), owners=owner, summary=summary)
         yield from self._transport.items("jobs", query)
 
     def logs(
-        self, job: str | Job, *, group: str = "", index: int = 0, stderr: bool = False, follow: bool = False
+        self,
+        job: str | Job,
+        *,
+        group: str = "",
+        index: int | None = None,
+        attempt: int = 0,
+        stdout: bool = False,
+        stderr: bool = False,
+        follow: bool = False,
     ) -> Stream[str]:
-        """Yields the output of a task's newest attempt in chunks. `follow` waits for its start and its end.
+        """Yields both outputs of all tasks in chunks. With several tasks, each line begins with [GROUP/INDEX].
 
-        Raises SurestateError after the last chunk if a part of the output is no longer kept.
+        `stdout` or `stderr` selects one output, and `attempt` another than the newest. `follow` waits for the start,
+        and goes on until the job or that attempt has ended. Raises SurestateError after the last chunk if a part of
+        the output could not be read.
         """
-        return Stream(lambda stop: self._logs(job, group, index, stderr, follow, stop))
+        sources: Json = {"interleave": True} if stdout == stderr else {"source": "STDERR" if stderr else "STDOUT"}
+        known = job
 
-    def _logs(
-        self, job: str | Job, group: str, index: int, stderr: bool, follow: bool, stop: Stop
-    ) -> Generator[str, None, None]:
-        def readable(now: Job) -> bool:
-            return stop.requested or not follow or _is_finished(now) or _has_started(_task(now, group, index))
+        def get() -> Job:
+            # A name may later mean another job.
+            nonlocal known
+            known = self.get(known)
+            return known
 
-        current = self._poll(job, readable, None)
-        task = _task(current, group, index)
-        if "node" in task and _has_started(task):
-            path, query = self._address(current)
-            query.update(attempt=task["attempt"], source="STDERR" if stderr else "STDOUT", follow=follow)
-            yield from _streams.output(self._transport, f"{path}/tasks/{task['group']}/{index}/output", query, stop)
+        return Stream(lambda stop: Logs(self._transport, get, group, index, attempt, sources).read(follow, stop))
+
+    def fetch(
+        self,
+        job: str | Job,
+        path: str = "",
+        *,
+        to: str | os.PathLike[str] | None = None,
+        group: str = "",
+        index: int | None = None,
+        attempt: int = 0,
+        overwrite: bool = False,
+    ) -> Sequence[Path]:
+        """Copies a file or directory out of the tasks' own directories, by default everything. Returns the files.
+
+        `to` is by default the current directory with `path`, and else one named after the job. With several tasks,
+        each gets a subdirectory GROUP-INDEX. Links are skipped.
+        """
+        found = self.get(job)
+        root = Path(to or ("." if path else found["name"]))
+        tasks = _tasks.select(found, group, index)
+        query = {"tenant": found["tenant"], "attempt": attempt, "path": path}
+        files = []
+        for task in tasks:
+            if attempt or len(tasks) == 1 or "node" in task:
+                archive = _streams.files(self._transport, _tasks.path(found, task), query)
+                prefix = "" if len(tasks) == 1 else f"{task['group']}-{task['index']}"
+                files += _files.extract(archive, root, prefix, overwrite)
+        if not files:
+            detail = f"{path or 'files'}: not found (expected: in the tasks' own directories of {found['name']})"
+            raise SurestateError({"code": "NOT_FOUND", "detail": detail})
+        return files
+
+    def events(self, job: str | Job) -> Iterator[JobEvent]:
+        """Yields a job's events, oldest first."""
+        path, query = self._address(job)
+        yield from self._transport.items(path + "/events", query)
+
+    def usage(self, by: str | Sequence[str] = "tenant", *, since: datetime, until: datetime | None = None) -> Json:
+        """Returns what `ssctl usage -o json` prints: the rows in "usage", and whether they are "incomplete".
+
+        `by` is "job"; any of "tenant", "user", "class", "model" and "month", in UTC; or any of "tenant", "user",
+        "service" and "label:KEY".
+        """
+        window = {"tenant": self._tenant, **_window(since, until)}
+        return _usage.report(self._transport, window, by.split(",") if isinstance(by, str) else by)
 
     def watch(
         self, kinds: Sequence[str] = (), *, initial: bool = False, resume: str = "", stale: bool = False
@@ -224,11 +296,11 @@ class Client:
         name, tenant = (job, self._tenant) if isinstance(job, str) else (job["uid"], job["tenant"])
         return "jobs/" + quote(name, safe=""), {"tenant": tenant}
 
-    def _poll(self, job: str | Job, done: Callable[[Job], bool], timeout: float | None) -> Job:
+    def _poll(self, job: str | Job, timeout: float | None) -> Job:
         deadline = float("inf") if timeout is None else time.monotonic() + timeout
         pause = 0.05
         current = self.get(job)
-        while not done(current):
+        while not _tasks.is_finished(current):
             left = deadline - time.monotonic()
             if left <= 0:
                 state = current.get("pendingReason", current["status"]["phase"])
@@ -239,17 +311,8 @@ class Client:
         return current
 
 
-def _is_finished(job: Job) -> bool:
-    return job["status"]["phase"] in ("SUCCEEDED", "FAILED", "CANCELLED")
-
-
-def _has_started(task: Task) -> bool:
-    return task["state"] not in ("PENDING", "ALLOCATED", "STARTING")
-
-
-def _task(job: Job, group: str, index: int) -> Task:
-    group = group or job["groups"][0]["name"]
-    for task in job.get("tasks", []):
-        if task["group"] == group and task.get("index", 0) == index:
-            return task
-    raise ValueError(f"task: {group}/{index} (expected: a task of job {job['name']})")
+def _window(since: datetime | None, until: datetime | None) -> Json:
+    return {
+        "startMillis": since and max(0, round(since.timestamp() * 1000)),
+        "endMillis": until and max(1, round(until.timestamp() * 1000)),
+    }

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, cast
 from urllib.parse import quote
 
+from . import _uploads
 from ._errors import SurestateError
 from ._transport import Transport
 from ._types import Endpoint, Json, Service
@@ -45,8 +47,15 @@ class Services:
         request_id: str = "",
         **fields: Unpack[ServiceKeywords],
     ) -> Service:
-        """Creates or replaces a service, given as a mapping, as keywords, or both, and returns it."""
-        return self._apply({"service": {**(manifest or {}), **fields}}, request_id)
+        """Creates or replaces a service, given as a mapping, as keywords, or both, and returns it.
+
+        It sends each directory that `upload` names in the template.
+        """
+        service: Json = {**(manifest or {}), **fields}
+        if isinstance(template := service.get("template"), Mapping):
+            tenant = service.get("tenant") or self._tenant
+            service["template"] = _uploads.with_digests(self._transport, tenant, template, Path())
+        return self._apply({"service": service}, request_id)
 
     def scale(
         self, service: str | Service, replicas: int | None = None, *, min: int | None = None, max: int | None = None

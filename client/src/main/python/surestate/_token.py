@@ -2,23 +2,17 @@
 
 from __future__ import annotations
 
-import os
 import re
 from contextlib import suppress
 from pathlib import Path
 
 
 class Token:
-    """A given token, or else that of SSCTL_TOKEN or SSCTL_TOKEN_FILE."""
+    """A given token, or else that of a file."""
 
-    def __init__(self, given: str | None) -> None:
-        self._file: Path | None = None
-        if given is None:
-            given = os.environ.get("SSCTL_TOKEN", "")
-            if not given and (file := os.environ.get("SSCTL_TOKEN_FILE")):
-                self._file = Path(file).absolute()
-                given = self._file.read_text("utf-8-sig")
-        self._last = _checked(given)
+    def __init__(self, given: str, file: str = "") -> None:
+        self._file = Path(file).absolute() if file and not given else None
+        self._last = _checked(self._file.read_text("utf-8-sig") if self._file else given)
 
     def current(self) -> str:
         """Reads the file again. While that is missing, empty or invalid, as during a rotation, the last token holds."""

@@ -33,7 +33,7 @@ class Transport:
     def __init__(self, urls: Sequence[str], token: Token, tls: ssl.SSLContext, timeout: float) -> None:
         self._servers = [urlsplit(url if "://" in url else "https://" + url) for url in urls]
         if not self._servers:
-            raise ValueError("url: absent (expected: https://HOST:7302, or SURESTATE_URL)")
+            raise ValueError("url: absent (expected: https://HOST:7302, SURESTATE_URL, or server in config.yaml)")
         for server in self._servers:
             if server.scheme not in ("http", "https") or not server.hostname or server.path.strip("/"):
                 raise ValueError(f"url: {server.geturl()} (expected: https://HOST:7302)")
@@ -49,7 +49,7 @@ class Transport:
         method: str,
         path: str,
         query: Mapping[str, object],
-        body: Mapping[str, object] | None = None,
+        body: Mapping[str, object] | bytes | None = None,
         request_id: str = "",
         silence: float = _SILENCE_SECONDS,
         stop: Stop | None = None,
@@ -68,7 +68,7 @@ class Transport:
             if token := self._token.current():
                 headers["Authorization"] = "Bearer " + token
         target = f"/v1/{path}?" + urlencode({key: value for key, value in query.items() if value}, doseq=True)
-        payload = None if body is None else json.dumps(dict(body), ensure_ascii=False).encode()
+        payload = json.dumps(dict(body), ensure_ascii=False).encode() if isinstance(body, Mapping) else body
         if payload and len(payload) > _BODY_BYTES_MAX:
             detail = f"body: {len(payload)} bytes (expected: at most {_BODY_BYTES_MAX})"
             raise SurestateError({"code": "TOO_LARGE", "detail": detail})
@@ -102,19 +102,23 @@ class Transport:
 
     def items(self, collection: str, query: Json) -> Iterator[Any]:
         """Yields the items of a list, and fetches each page when it is needed."""
+        for page in self.pages(collection, query):
+            yield from page[collection.rpartition("/")[2]]
+
+    def pages(self, path: str, query: Json) -> Iterator[Json]:
         while True:
-            page = self.call("GET", collection, query)
-            yield from page[collection]
-            if "nextPageToken" not in page:
+            page = self.call("GET", path, query)
+            yield page
+            if not (token := page.get("page", page).get("nextPageToken")):
                 return
-            query = {**query, "pageToken": page["nextPageToken"]}
+            query = {**query, "pageToken": token}
 
     def call(
         self,
         method: str,
         path: str,
         query: Mapping[str, object],
-        body: Mapping[str, object] | None = None,
+        body: Mapping[str, object] | bytes | None = None,
         request_id: str = "",
     ) -> Json:
         """Retries under the same request id, so that a change takes effect once."""

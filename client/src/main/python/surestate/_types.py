@@ -42,6 +42,15 @@ class Job(TypedDict, total=False):
     tasks: list[Task]
 
 
+class JobEvent(TypedDict, total=False):
+    time: str
+    kind: str
+    attempt: int
+    task: str
+    node: str
+    message: str
+
+
 class Replica(TypedDict, total=False):
     name: str
     jobUid: str

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the user's own settings, {@code ~/.config/surestate/config.yaml}. Relative paths start at the file's directory.
  *
  * @param server {@code host:port[,host:port...]}
+ * @param url the servers' HTTP addresses, which only the Python package reads
  * @param ca PEM file with the cluster's certificate authority
  * @param cert PEM file with a client certificate
  * @param key PEM file with its private key
@@ -15,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 record UserConfig(
         @Nullable String server,
+        @Nullable String url,
         @Nullable String ca,
         @Nullable String cert,
         @Nullable String key,
         @Nullable String token,
         @Nullable String tokenFile,
         @Nullable Oidc oidc) {
-    static final UserConfig EMPTY = new UserConfig(null, null, null, null, null, null, null);
+    static final UserConfig EMPTY = new UserConfig(null, null, null, null, null, null, null, null);
 
     record Oidc(
             @Nullable String issuer,

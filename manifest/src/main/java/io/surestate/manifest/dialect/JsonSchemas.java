@@ -151,8 +151,8 @@ public final class JsonSchemas {
                     case BOOLEAN -> typed("boolean");
                     case STRING -> typed("string");
                     case DOUBLE -> typed("number").put("format", "double");
-                    case FLOAT, BYTE_STRING ->
-                        throw new IllegalStateException(field.getFullName() + ": has no written form");
+                    case BYTE_STRING -> typed("string").put("format", "byte");
+                    case FLOAT -> throw new IllegalStateException(field.getFullName() + ": has no written form");
                 };
         };
     }

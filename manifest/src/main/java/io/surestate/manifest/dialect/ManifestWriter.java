@@ -1,6 +1,7 @@
 package io.surestate.manifest.dialect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -76,6 +77,7 @@ public final class ManifestWriter {
             case EnumValueDescriptor named -> out.writeString(EnumNames.shortName(named));
             case Double fraction -> out.writeNumber(fraction);
             case Number number -> out.writeNumber(number.longValue());
+            case ByteString bytes -> out.writeBinary(bytes.toByteArray());
             case Boolean flag -> out.writeBoolean(flag);
             default -> out.writeString(value.toString());
         }

@@ -57,6 +57,12 @@ final class ShortForm {
         if (manifest.hasResources()) {
             main.setResources(resources(manifest.getResources()));
         }
+        if (job.getSpec().getGroupsCount() > 0) {
+            job.getSpecBuilder().getGroupsBuilderList().stream()
+                    .filter(group -> group.getUpload().isEmpty())
+                    .forEach(group -> group.setUpload(main.getUpload()));
+            main.clearUpload();
+        }
         Optional<FieldDescriptor> groupKey =
                 main.getAllFields().keySet().stream().findFirst();
         if (groupKey.isPresent()) {

@@ -35,7 +35,7 @@ public enum Permission {
             "Requests/GetOutcome Requests/AcknowledgeOutcomes Commands/StreamCommands"),
     JOBS(
             "admin user member portal",
-            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/UpdateJobs Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
+            "Jobs/SubmitJob Jobs/ParseJob Jobs/ResizeJob Jobs/UpdateJob Jobs/UpdateJobs Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
     SECRETS("admin user member portal", "Secrets/SetSecret Secrets/DeleteSecret"),
     CANCEL("admin operator user member portal", "Jobs/CancelJob Jobs/CancelJobs"),
     REQUEUE("admin user member portal", "Jobs/RequeueJob"),

@@ -38,6 +38,9 @@ final class HttpPage {
 
     private static String body(JsonNode api, JsonNode operation) {
         String schema = operation.path("requestBody").findPath("$ref").asText().replace("#", "");
+        if (operation.path("requestBody").path("content").has("application/octet-stream")) {
+            return "bytes";
+        }
         return schema.endsWith("JobManifest")
                 ? "[a job](job.md)"
                 : api.at(schema + "/properties")

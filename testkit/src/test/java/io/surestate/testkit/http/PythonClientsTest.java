@@ -124,6 +124,11 @@ class PythonClientsTest {
     }
 
     @Test
+    void thePackageDoesWhatSsctlDoes() throws Exception {
+        run(TOOLS.resolve("python"), "-S", "src/test/python/laptop.py", directory.resolve("laptop"));
+    }
+
+    @Test
     void thePackageManagesAService() throws Exception {
         run(TOOLS.resolve("python"), "-S", "src/test/python/services.py");
     }

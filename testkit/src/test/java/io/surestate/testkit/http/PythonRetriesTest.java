@@ -15,12 +15,20 @@ class PythonRetriesTest {
 
     @Test
     void aChangeWithAnUnknownOutcomeIsRepeated() throws Exception {
+        run("unknown_outcome.py");
+    }
+
+    @Test
+    void uploadsResultsAndSettingsAreHandledAsBySsctl() throws Exception {
+        run("local_files.py");
+    }
+
+    private static void run(String program) throws Exception {
         assumeTrue(Files.isExecutable(PYTHON), "skipped: python3 is not installed");
         ProcessBuilder builder = new ProcessBuilder(
                         PYTHON.toString(),
                         "-B",
-                        Repository.file("testkit/src/test/python/unknown_outcome.py")
-                                .toString())
+                        Repository.file("testkit/src/test/python/" + program).toString())
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("SSCTL_"));
         builder.environment()

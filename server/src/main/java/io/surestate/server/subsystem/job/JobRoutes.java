@@ -7,6 +7,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobResource;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.JobsPage;
+import io.surestate.api.v1.ParseJobResponse;
+import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ResizeJobResponse;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.UpdateJobResponse;
@@ -25,6 +27,9 @@ public final class JobRoutes {
                         .takes(Route.Body.JOB)
                         .returns(Job.getDescriptor(), SubmitJobResponse::getJob)
                         .creates(Representations::location),
+                new Route<>("POST /v1/jobs:parse", JobsGrpc.getParseJobMethod(), "Convert a job file to JSON")
+                        .takes(Route.Body.JOB)
+                        .returns(Job.getDescriptor(), ParseJobResponse::getJob),
                 new Route<>("GET /v1/jobs", JobsGrpc.getListJobsMethod(), "List jobs")
                         .bind(
                                 "filter.tenant",
@@ -101,6 +106,20 @@ public final class JobRoutes {
                                 "GET /v1/jobs/{job}/tasks/{group}/{index}/output",
                                 JobsGrpc.getReadOutputMethod(),
                                 "Read a task's output")
-                        .bind("job", "group", "index", "tenant", "attempt", "source", "offset", "follow"));
+                        .bind("job", "group", "index", "tenant", "attempt", "source", "offset", "follow"),
+                new Route<>(
+                                "GET /v1/jobs/{job}/tasks/{group}/{index}/output/chunks",
+                                JobsGrpc.getReadOutputMethod(),
+                                "Read one or both outputs of a task as server-sent events")
+                        .variant("ReadOutputChunks", ReadOutputRequest.getDefaultInstance())
+                        .bind("job", "group", "index", "tenant", "attempt", "source", "offset", "follow")
+                        .bind("interleave", "stderr_offset", "timestamps")
+                        .streams(Route.Stream.EVENTS),
+                new Route<>(
+                                "GET /v1/jobs/{job}/tasks/{group}/{index}/files",
+                                JobsGrpc.getFetchFilesMethod(),
+                                "Fetch files of a task as a tar archive")
+                        .bind("job", "group", "index", "tenant", "attempt", "path")
+                        .streams(Route.Stream.ARCHIVE));
     }
 }

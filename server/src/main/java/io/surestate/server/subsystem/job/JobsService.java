@@ -24,6 +24,8 @@ import io.surestate.api.v1.ListJobEventsRequest;
 import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.ParseJobRequest;
+import io.surestate.api.v1.ParseJobResponse;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
@@ -438,6 +440,12 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     @Override
     public void readOutput(ReadOutputRequest request, StreamObserver<ReadOutputResponse> caller) {
         outputs.read(request, caller);
+    }
+
+    @Override
+    public void parseJob(ParseJobRequest request, StreamObserver<ParseJobResponse> caller) {
+        caller.onNext(ParseJobResponse.newBuilder().setJob(request.getJob()).build());
+        caller.onCompleted();
     }
 
     @Override

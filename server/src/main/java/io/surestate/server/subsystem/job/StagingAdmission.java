@@ -39,7 +39,9 @@ final class StagingAdmission {
         }
         if (!group.getUpload().isEmpty() && !ImageReference.isDigest(group.getUpload())) {
             throw Problems.invalid(Names.message(
-                    at + ".upload", group.getUpload(), "a digest; give a directory with ssctl's --upload"));
+                    at + ".upload",
+                    group.getUpload(),
+                    "the digest of an upload; only ssctl and the Python package send a directory"));
         }
         Problems.range(at + ".inputs entries", group.getInputsCount(), 0, StagingLimits.INPUTS_MAX);
         for (JobInput.Builder input : group.getInputsBuilderList()) {

@@ -2,9 +2,11 @@ package io.surestate.server.subsystem.staging;
 
 import io.grpc.BindableService;
 import io.surestate.api.limits.StagingLimits;
+import io.surestate.api.v1.StagingGrpc;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
+import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.StateView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,6 +63,13 @@ public final class StagingSubsystem implements Subsystem {
     @Override
     public List<BindableService> services() {
         return List.of(service);
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return List.of(new Route<>("PUT /v1/uploads", StagingGrpc.getPutUploadPartMethod(), "Send a part of an upload")
+                .bind("tenant", "digest", "index")
+                .takes(Route.Body.BYTES));
     }
 
     @Override

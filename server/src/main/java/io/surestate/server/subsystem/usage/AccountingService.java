@@ -52,6 +52,7 @@ import java.util.stream.Stream;
 final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private static final Duration LOSS_WINDOW_DEFAULT = Duration.ofDays(7);
     private static final int SUMS_ATTEMPTS = 5;
+    private static final int LABELS_MAX = 8;
 
     private final ApiContext api;
     private final ReadPool reports;
@@ -132,6 +133,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
         answer(AccountingGrpc.getListUsageMethod(), request, caller, () -> {
             String tenant = Authorizer.queueFilter(request.getTenant());
             int size = size(request.getPage());
+            Problems.range("labels entries", request.getLabelsCount(), 0, LABELS_MAX);
             Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
             Problems.range(
                     "startMillis",
@@ -141,6 +143,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
             return new Report<>(api.pool(), request.getEndMillis(), view -> {
                 long now = now(view);
                 return new UsageReport(view, live.telemetry(), now, request.getStartMillis(), request.getEndMillis())
+                        .showing(request.getLabelsList())
                         .page(tenant, request.getPage().getToken(), size);
             });
         });

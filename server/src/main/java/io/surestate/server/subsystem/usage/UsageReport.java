@@ -37,6 +37,7 @@ public final class UsageReport {
     private final AllocationUsages usages;
     private final long startMillis;
     private final long endMillis;
+    private List<String> labelKeys = List.of();
     private int allocationsRead;
 
     /** All times are timestamps; an end of 0 = now. */
@@ -45,6 +46,12 @@ public final class UsageReport {
         this.usages = new AllocationUsages(view, nowMillis, telemetry);
         this.startMillis = startMillis;
         this.endMillis = endMillis == 0 ? nowMillis : endMillis;
+    }
+
+    /** Makes each job show those of its labels that have these keys. */
+    UsageReport showing(List<String> keys) {
+        labelKeys = keys;
+        return this;
     }
 
     /** Looks at so many jobs of the window below a uid. Live and finished jobs are in one order, so one that ends between two pages counts once. */
@@ -145,13 +152,17 @@ public final class UsageReport {
         return inWindow ? Optional.of(usage(job, tally.message())) : Optional.empty();
     }
 
-    private static JobUsage usage(Job job, UsageAmounts amounts) {
+    private JobUsage usage(Job job, UsageAmounts amounts) {
         return JobUsage.newBuilder()
                 .setUid(job.getUid())
                 .setName(job.getName())
                 .setTenant(job.getTenant())
                 .setPrincipal(job.getPrincipal())
                 .setOwner(JobFilters.owner(job))
+                .setService(job.getReplicaOf().getService())
+                .addAllLabels(job.getSpec().getLabelsList().stream()
+                        .filter(label -> labelKeys.contains(label.getKey()))
+                        .toList())
                 .setDeviceSecondsHeld(amounts.getDeviceMillisHeld() / MILLI)
                 .setDeviceSecondsMeasured(amounts.getDeviceMillisMeasured() / MILLI)
                 .setDeviceSecondsUsed(amounts.getDeviceMillisUsed() / MILLI)

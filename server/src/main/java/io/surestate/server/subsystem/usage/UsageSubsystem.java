@@ -60,6 +60,11 @@ public final class UsageSubsystem implements Subsystem {
                                 "List the sums of what jobs held and used in a window")
                         .bind("tenant", "start_millis", "end_millis", "by", "time_zone", "subtenants", "leases"),
                 new Route<>(
+                                "GET /v1/usage/jobs",
+                                AccountingGrpc.getListUsageMethod(),
+                                "List what each job held and used in a window")
+                        .bind("tenant", "start_millis", "end_millis", "labels"),
+                new Route<>(
                                 "GET /v1/losses",
                                 AccountingGrpc.getGetLossesMethod(),
                                 "Get the causes of all device time in a window")

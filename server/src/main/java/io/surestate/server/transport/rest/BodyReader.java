@@ -2,12 +2,9 @@ package io.surestate.server.transport.rest;
 
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.manifest.Text;
-import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.transport.grpc.ByteBudget;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,14 +12,14 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.BufferUtil;
 
-/** Reads a request body as text, bounded in size and time, without holding a thread. */
+/** Reads a request body, bounded in size and time, without holding a thread. */
 final class BodyReader {
     static final long SECONDS_MAX = 10;
 
     private final Request request;
     private final ByteBudget.Lease lease;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final CompletableFuture<String> text = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> body = new CompletableFuture<>();
 
     private BodyReader(Request request, ByteBudget.Lease lease) {
         this.request = request;
@@ -30,18 +27,18 @@ final class BodyReader {
     }
 
     /** Fails with {@link Refused}, a {@code TimeoutException}, or the error of the connection. */
-    static CompletableFuture<String> read(Request request, ByteBudget.Lease lease) {
+    static CompletableFuture<byte[]> read(Request request, ByteBudget.Lease lease) {
         if (request.getLength() > FileLimits.MANIFEST_BYTES_MAX) {
             return CompletableFuture.failedFuture(tooLarge());
         }
         BodyReader reader = new BodyReader(request, lease);
         Request.addCompletionListener(request, failure -> reader.release());
         reader.readAvailable();
-        return reader.text.orTimeout(SECONDS_MAX, TimeUnit.SECONDS);
+        return reader.body.orTimeout(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private void readAvailable() {
-        while (!text.isDone()) {
+        while (!body.isDone()) {
             Content.Chunk chunk = request.read();
             if (chunk == null) {
                 request.demand(this::readAvailable);
@@ -49,15 +46,15 @@ final class BodyReader {
             }
             try {
                 if (Content.Chunk.isFailure(chunk)) {
-                    text.completeExceptionally(chunk.getFailure());
+                    body.completeExceptionally(chunk.getFailure());
                 } else {
                     append(chunk.getByteBuffer());
                     if (chunk.isLast()) {
-                        text.complete(decode());
+                        body.complete(bytes.toByteArray());
                     }
                 }
             } catch (Refused refused) {
-                text.completeExceptionally(refused);
+                body.completeExceptionally(refused);
             } finally {
                 chunk.release();
             }
@@ -69,23 +66,15 @@ final class BodyReader {
         if (size > FileLimits.MANIFEST_BYTES_MAX) {
             throw tooLarge();
         }
-        if (!text.isDone()) {
+        if (!body.isDone()) {
             lease.resize(size);
             bytes.writeBytes(BufferUtil.toArray(data));
         }
     }
 
     private synchronized void release() {
-        text.cancel(false);
+        body.cancel(false);
         lease.resize(0);
-    }
-
-    private String decode() {
-        try {
-            return Text.decode(bytes.toByteArray());
-        } catch (IOException invalid) {
-            throw Problems.invalid("body: not UTF-8 (expected: uncompressed JSON or YAML in UTF-8)");
-        }
     }
 
     private static Refused tooLarge() {

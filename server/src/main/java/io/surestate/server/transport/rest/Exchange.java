@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.FetchFilesResponse;
 import io.surestate.api.v1.ProblemDetails;
 import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
@@ -43,8 +44,6 @@ import org.slf4j.LoggerFactory;
 
 /** One HTTP request as a gRPC call: admission, then the body, then the responses. All steps run on a serial executor. */
 final class Exchange<Q extends Message, R extends Message> extends ClientCall.Listener<R> {
-    static final String EVENTS = "text/event-stream";
-    static final String TEXT = "text/plain; charset=utf-8";
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final long PROBE_SECONDS = 2;
 
@@ -137,7 +136,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     }
 
     @SuppressWarnings("unchecked") // Built from the route's own request type.
-    private void send(String body) {
+    private void send(byte[] body) {
         if (out.ended()) {
             return;
         }
@@ -183,9 +182,9 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         if (out.ended()) {
             return;
         }
-        if (!out.started() && !route.isWatch()) {
+        if (!out.started() && route.preset instanceof ReadOutputRequest) {
             // The task is silent; the client should not wait for the headers.
-            stream(TEXT, BufferUtil.EMPTY_BUFFER, false);
+            stream(BufferUtil.EMPTY_BUFFER, false);
         }
         out.abortIfDisconnected();
         probeLater();
@@ -199,6 +198,10 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         try {
             if (reply instanceof WatchResponse changes) {
                 sendEvent(changes);
+            } else if (route.stream == Route.Stream.EVENTS) {
+                sendPart(JsonReplies.encode("data: ", reply, "\n\n"));
+            } else if (reply instanceof FetchFilesResponse archive) {
+                sendPart(archive.getData().asReadOnlyByteBuffer());
             } else if (reply instanceof ReadOutputResponse chunk) {
                 sendOutput(chunk);
             } else {
@@ -226,7 +229,11 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
             response.getHeaders().put("Surestate-Offset", chunk.getOffset());
         }
         nextOffset = chunk.getOffset() + chunk.getData().size();
-        stream(TEXT, chunk.getData().asReadOnlyByteBuffer(), false).thenRun(() -> call.request(1));
+        sendPart(chunk.getData().asReadOnlyByteBuffer());
+    }
+
+    private void sendPart(ByteBuffer part) {
+        stream(part, false).thenRun(() -> call.request(1));
     }
 
     /** After a small message it asks for two, so that the watcher stays ready and need not be woken after each. */
@@ -234,7 +241,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         watching = true;
         ByteBuffer event = backend.events().encode(changes);
         int window = event.remaining() <= ServerSentEvents.SMALL_BYTES_MAX ? 2 : 1;
-        stream(EVENTS, event, false)
+        stream(event, false)
                 .thenRunAsync(
                         () -> {
                             for (requested--; requested < window; requested++) {
@@ -256,9 +263,9 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
                 true);
     }
 
-    private CompletableFuture<Void> stream(String type, ByteBuffer chunk, boolean last) {
+    private CompletableFuture<Void> stream(ByteBuffer chunk, boolean last) {
         if (!out.started()) {
-            JsonReplies.head(response, HttpStatus.OK_200, type);
+            JsonReplies.head(response, HttpStatus.OK_200, route.stream.contentType);
             // By default nginx holds a response back until its buffer is full.
             response.getHeaders().put("X-Accel-Buffering", "no");
             // Also with "Connection: close", so that clients can detect a truncated body.
@@ -276,7 +283,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
             return;
         }
         if (status.isOk()) {
-            stream(TEXT, BufferUtil.EMPTY_BUFFER, true);
+            stream(BufferUtil.EMPTY_BUFFER, true);
         } else if (admitted
                 && !requestId.isEmpty()
                 && Refused.attached(status, trailers).isEmpty()) {
@@ -297,7 +304,7 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
                     problem.getRetryable()
                             ? problem.toBuilder().setRequestId(requestId).build()
                             : problem);
-        } else if (route.isWatch()) {
+        } else if (route.stream == Route.Stream.EVENTS) {
             out.write(JsonReplies.encode("event: problem\ndata: ", problem, "\n\n"), true);
         } else {
             out.abort();

@@ -70,6 +70,9 @@ public final class OpenApi {
                             operation.putObject("requestBody").put("required", route.body != Route.Body.ARGUMENTS),
                             JsonReplies.JSON,
                             schema));
+            if (route.body == Route.Body.BYTES) {
+                content(operation.putObject("requestBody").put("required", true), "application/octet-stream", binary());
+            }
             responses(route, operation.putObject("responses"));
         }
         ObjectNode components = root.putObject("components");
@@ -135,7 +138,7 @@ public final class OpenApi {
 
     private static Optional<Descriptor> bodyType(Route<?, ?> route) {
         return switch (route.body) {
-            case NONE -> Optional.empty();
+            case NONE, BYTES -> Optional.empty();
             case JOB -> Optional.of(JobManifest.getDescriptor());
             case PLAN -> Optional.of(Plan.getDescriptor());
             case ARGUMENTS -> Optional.of(route.preset.getDescriptorForType());
@@ -150,11 +153,13 @@ public final class OpenApi {
                     ok,
                     JsonReplies.JSON,
                     route.document.map(Route.Document::schema).orElseGet(() -> schemas.of(route.replyType)));
-        } else if (route.isWatch()) {
+        } else if (route.stream == Route.Stream.EVENTS) {
             content(
                     ok.put("description", "The schema is that of each event's data"),
-                    Exchange.EVENTS,
+                    route.stream.contentType,
                     schemas.of(route.replyType));
+        } else if (route.stream == Route.Stream.ARCHIVE) {
+            content(ok, route.stream.contentType, binary());
         } else {
             content(ok, "text/plain", text());
         }
@@ -171,6 +176,10 @@ public final class OpenApi {
 
     private static void content(ObjectNode parent, String type, JsonNode schema) {
         parent.putObject("content").putObject(type).set("schema", schema);
+    }
+
+    private static ObjectNode binary() {
+        return text().put("format", "binary");
     }
 
     private static ObjectNode text() {

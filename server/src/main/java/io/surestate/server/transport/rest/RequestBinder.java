@@ -1,13 +1,16 @@
 package io.surestate.server.transport.rest;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.Names;
 import io.surestate.api.v1.WatchRequest;
+import io.surestate.manifest.Text;
 import io.surestate.manifest.dialect.FieldPath;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.server.api.Problems;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +42,7 @@ final class RequestBinder {
         return key == null ? UUID.randomUUID().toString() : key.replaceAll("^\"|\"$", "");
     }
 
-    Message bind(String body, String requestId) {
+    Message bind(byte[] body, String requestId) {
         try {
             body(body);
             Matcher path = route.match(Request.getPathInContext(request));
@@ -63,18 +66,31 @@ final class RequestBinder {
         return message.build();
     }
 
-    private void body(String text) {
+    private void body(byte[] bytes) {
         Descriptor type = message.getDescriptorForType();
         ManifestReader reader = new ManifestReader();
         switch (route.body) {
-            case JOB -> message.setField(type.findFieldByName("job"), reader.readJob("body", text));
-            case PLAN -> reader.read("body", text, message.getFieldBuilder(type.findFieldByName("plan")));
-            case ARGUMENTS -> reader.read("body", text.isBlank() ? "{}" : text, message);
+            case JOB -> message.setField(type.findFieldByName("job"), reader.readJob("body", text(bytes)));
+            case PLAN -> reader.read("body", text(bytes), message.getFieldBuilder(type.findFieldByName("plan")));
+            case BYTES -> message.setField(type.findFieldByName("data"), ByteString.copyFrom(bytes));
+            case ARGUMENTS -> {
+                String text = text(bytes);
+                reader.read("body", text.isBlank() ? "{}" : text, message);
+            }
             case NONE -> {
+                String text = text(bytes);
                 if (!text.isBlank() && !text.strip().equals("{}")) {
                     throw Problems.invalid("body: given (expected: none; this route takes query parameters)");
                 }
             }
+        }
+    }
+
+    private static String text(byte[] body) {
+        try {
+            return Text.decode(body);
+        } catch (IOException invalid) {
+            throw Problems.invalid("body: not UTF-8 (expected: uncompressed JSON or YAML in UTF-8)");
         }
     }
 

@@ -20,12 +20,26 @@ import org.w3c.dom.Document;
 public final class Route<Q extends Message, R extends Message> {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-    /** What the request body holds. {@code ARGUMENTS} are the request's own fields, and optional. */
+    /** What the request body holds. {@code ARGUMENTS} are the request's own fields, and optional. {@code BYTES} are its field {@code data}. */
     public enum Body {
         NONE,
         JOB,
         PLAN,
-        ARGUMENTS
+        ARGUMENTS,
+        BYTES
+    }
+
+    /** How the responses of a streaming RPC are written. */
+    public enum Stream {
+        TEXT("text/plain; charset=utf-8"),
+        EVENTS("text/event-stream"),
+        ARCHIVE("application/x-tar");
+
+        final String contentType;
+
+        Stream(String contentType) {
+            this.contentType = contentType;
+        }
     }
 
     /** A reply in the JSON format of another program. */
@@ -43,6 +57,7 @@ public final class Route<Q extends Message, R extends Message> {
     String operationId;
     Message preset;
     Body body = Body.NONE;
+    Stream stream;
     Descriptor replyType;
     Function<R, ? extends Message> reply = response -> response;
 
@@ -68,6 +83,7 @@ public final class Route<Q extends Message, R extends Message> {
         this.pattern = Pattern.compile(VARIABLE.matcher(template).replaceAll("([^/:]+)"));
         this.preset = rpc.parseRequest(InputStream.nullInputStream());
         this.replyType = rpc.parseResponse(InputStream.nullInputStream()).getDescriptorForType();
+        this.stream = preset instanceof WatchRequest ? Stream.EVENTS : Stream.TEXT;
         if (has("header")) {
             bind("tenant=header.tenant", "validateOnly=header.validate_only");
         }
@@ -95,6 +111,11 @@ public final class Route<Q extends Message, R extends Message> {
 
     public Route<Q, R> takes(Body kind) {
         body = kind;
+        return this;
+    }
+
+    public Route<Q, R> streams(Stream kind) {
+        stream = kind;
         return this;
     }
 
