@@ -7,6 +7,7 @@ import os
 import ssl
 import time
 import uuid
+import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
@@ -116,7 +117,10 @@ class Client:
                 body["groups"] = [{**group, "upload": ""} for group in body["groups"]]
         body = _uploads.with_digests(self._transport, tenant, body, base)
         query = {"tenant": tenant, "allowFuture": allow_future}
-        return cast(Job, self._transport.call("POST", "jobs", query, body, request_id or str(uuid.uuid4())))
+        job = cast(Job, self._transport.call("POST", "jobs", query, body, request_id or str(uuid.uuid4())))
+        for warning in job.get("warnings", []):
+            warnings.warn(warning, stacklevel=2)
+        return job
 
     def upload(self, directory: str | os.PathLike[str], *, exclude: Sequence[str] = (), gitignore: bool = True) -> str:
         """Sends a directory, and returns its digest, which `upload` of a job can name for ten minutes.

@@ -11,6 +11,8 @@ Json = dict[str, Any]
 class JobStatus(TypedDict, total=False):
     phase: str
     attempt: int
+    checkpoint: Json
+    checkpointDir: str
     reason: str
     started: str
     finished: str
@@ -39,6 +41,7 @@ class Job(TypedDict, total=False):
     waitReason: Json
     placement: Json
     failureOutputs: list[Json]
+    warnings: list[str]
     tasks: list[Task]
 
 

@@ -185,8 +185,11 @@ final class MonitoringAssembly {
         if (problem.isEmpty()) {
             try {
                 long id = settings.shares().helpers().own().identify(settings.checkpointDir());
-                devices.changeMachine(
-                        machine -> machine.toBuilder().setCheckpointDirId(id).build());
+                devices.changeMachine(machine -> machine.toBuilder()
+                        .setCheckpointDirId(id)
+                        .setCheckpointDir(
+                                settings.checkpointDir().toAbsolutePath().toString())
+                        .build());
             } catch (IOException e) {
                 return "checkpointDir: " + e.getMessage() + " (expected: a directory that the agent can write)";
             }

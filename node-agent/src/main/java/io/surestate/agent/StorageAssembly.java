@@ -178,7 +178,12 @@ final class StorageAssembly {
     List<TaskStage> stages(DriverSettings settings) {
         DataSetStage.Views views = task -> TaskView.of(settings, task);
         return Stream.concat(
-                        Stream.of(new DataSetStage(cache, views, agent.threads().commands())), stage.stream())
+                        Stream.of(new DataSetStage(
+                                cache,
+                                views,
+                                settings::jobCheckpoints,
+                                agent.threads().commands())),
+                        stage.stream())
                 .toList();
     }
 

@@ -145,7 +145,10 @@ public final class DataSetCopy implements Callable<Integer> {
         DataSetCache.Settings settings =
                 new DataSetCache.Settings(cache, Long.MAX_VALUE, launcher, cache, Duration.ZERO, () -> {});
         return new DataSetStage(
-                new DataSetCache(settings, threads), task -> new TaskView(account, List.of(), List.of()), threads);
+                new DataSetCache(settings, threads),
+                task -> new TaskView(account, List.of(), List.of()),
+                (_, _) -> cache,
+                threads);
     }
 
     private static void prepare(DataSetStage stage, Path from) throws InterruptedException {

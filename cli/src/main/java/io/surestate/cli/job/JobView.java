@@ -82,6 +82,8 @@ final class JobView {
                 .pair("IMEX channel:", channel(job.getSpec().getImexChannel(), reply.getPlacement()))
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
+                .pair("Checkpoints in:", status.getCheckpointDir())
+                .pair("Resumed from:", job.getSpec().getResumeFrom())
                 .pair("Kept steps:", KeptSteps.of(job, reply.getTasksList()).text())
                 .row("Age:", ages.since(job.getCreatedMillis()))
                 .pair("Ran for:", ages.between(status.getStartedMillis(), RoutingText.finishedMillis(job)))
@@ -270,7 +272,7 @@ final class JobView {
     private static String dataSets(Job job) {
         return job.getSpec().getGroupsList().stream()
                 .flatMap(group -> group.getDataSetsList().stream())
-                .map(one -> one.getName() + "=" + one.getPath() + "@" + one.getVersion())
+                .map(one -> one.getName() + "=" + (one.getCheckpoint().isEmpty() ? one.getPath() + "@" + one.getVersion() : "checkpoint " + one.getCheckpoint()))
                 .distinct()
                 .collect(Collectors.joining(", "));
     }

@@ -25,7 +25,8 @@ public final class CheckpointPreflight {
             throw new IOException("checkpoint directory: " + problem);
         }
         long step = task.getResumeStep();
-        if (step == 0) {
+        // The step of an earlier job is checked where it is copied.
+        if (step == 0 || task.hasResumeSource()) {
             return;
         }
         if (!directory.canResume(step, task.getGroup().getMinCount(), files)) {

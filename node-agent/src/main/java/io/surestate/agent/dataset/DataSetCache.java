@@ -3,6 +3,7 @@ package io.surestate.agent.dataset;
 import io.surestate.agent.cache.DiskCache;
 import io.surestate.agent.cache.Pins;
 import io.surestate.agent.cache.Space;
+import io.surestate.agent.files.FileHelpers;
 import io.surestate.agent.files.HeldFiles;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.api.Names;
@@ -189,7 +190,20 @@ public final class DataSetCache {
     }
 
     private Path make(Copy copy, List<Copy> together, TaskView view, DataSet source) throws IOException {
-        try (Source reader = new Source(settings, view, source.getPath())) {
+        if (!source.hasSource()) {
+            return make(copy, together, new Source(settings, view, source.getPath()), source);
+        }
+        try (StepLinks links = new StepLinks();
+                FileHelpers helpers =
+                        new FileHelpers(settings.launcher(), view.account().isPresent())) {
+            var _ = copy.cancelled.thenRun(helpers::close);
+            links.fill(source, helpers.forTask(view.account()));
+            return make(copy, together, new Source(settings, links.addTo(view), links.path()), source);
+        }
+    }
+
+    private Path make(Copy copy, List<Copy> together, Source reader, DataSet source) throws IOException {
+        try (reader) {
             var _ = copy.cancelled.thenRun(reader::kill);
             copy.measured.complete(reader.measure());
             Map<String, Space> wanted = awaitRoom(copy, together);

@@ -12,16 +12,20 @@ import io.surestate.agent.stage.RecoveredTask;
 import io.surestate.agent.stage.Release;
 import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.task.DataSets;
+import io.surestate.api.v1.CheckpointSource;
 import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +37,7 @@ public final class DataSetStage implements TaskStage {
 
     private final DataSetCache cache;
     private final Views views;
+    private final BiFunction<DesiredTask, CheckpointSource, Path> checkpoints;
     private final Executor workers;
     private final Map<String, Need> needs = new ConcurrentHashMap<>();
     private CompletableFuture<Void> maintenance = CompletableFuture.completedFuture(null);
@@ -51,8 +56,17 @@ public final class DataSetStage implements TaskStage {
      */
     private record Need(List<String> ids, CompletableFuture<List<Copy>> copies, CompletableFuture<Void> ended) {}
 
-    /** Takes an executor that has a thread for each task that waits. */
-    public DataSetStage(DataSetCache cache, Views views, Executor workers) {
+    /**
+     * Takes an executor that has a thread for each task that waits.
+     *
+     * @param checkpoints gives the directory with all checkpoints of an earlier job
+     */
+    public DataSetStage(
+            DataSetCache cache,
+            Views views,
+            BiFunction<DesiredTask, CheckpointSource, Path> checkpoints,
+            Executor workers) {
+        this.checkpoints = checkpoints;
         this.cache = cache;
         this.views = views;
         this.workers = workers;
@@ -148,17 +162,29 @@ public final class DataSetStage implements TaskStage {
         return need;
     }
 
-    /** The sources are checked also if the node has their copies, since the account may have lost its access. */
+    /** The sources are checked also if the node has their copies, since the account may have lost its access. The copy of a checkpoint outlasts its step, which a running job soon deletes. */
     private List<Copy> obtain(DesiredTask task, Need need) throws IOException {
         TaskView view = views.of(task);
+        List<DataSet> sources = new ArrayList<>();
         for (DataSet dataSet : task.getGroup().getDataSetsList()) {
+            if (dataSet.hasSource()) {
+                sources.add(dataSet.toBuilder()
+                        .setPath(checkpoints
+                                .apply(task, dataSet.getSource())
+                                .toAbsolutePath()
+                                .toString())
+                        .setVersion(Long.toString(dataSet.getSource().getStep()))
+                        .build());
+                continue;
+            }
+            sources.add(dataSet);
             try {
                 cache.check(view, dataSet.getPath(), need.ended());
             } catch (IOException denied) {
                 throw new IOException(prefix(dataSet) + denied.getMessage(), denied);
             }
         }
-        return cache.obtain(need.ids(), view, task.getGroup().getDataSetsList());
+        return cache.obtain(need.ids(), view, sources);
     }
 
     @Override
@@ -173,7 +199,7 @@ public final class DataSetStage implements TaskStage {
         for (int at = 0; at < copies.size(); at++) {
             launch.addDirectory(
                     DataSets.variable(dataSets.get(at)),
-                    Futures.resultNow(copies.get(at).home).resolve("data"),
+                    StepLinks.within(Futures.resultNow(copies.get(at).home).resolve("data"), dataSets.get(at)),
                     IN_CONTAINER + dataSets.get(at).getName(),
                     true);
         }

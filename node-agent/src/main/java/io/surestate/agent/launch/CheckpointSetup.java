@@ -33,6 +33,17 @@ record CheckpointSetup(DriverSettings settings, DesiredTask task, Optional<Accou
 
     /** Creates the directory, and sets the steps after the committed one aside, unless the start is given up first. */
     void prepare(TaskDirectory directory, CompletableFuture<Void> givenUp) throws IOException {
+        prepare(DriverSettings.checkpointMember(task), task.getResumeStep(), directory, givenUp);
+    }
+
+    /** Creates the directory of another task of the group, and leaves its steps as they are. */
+    void createFor(int index, TaskDirectory directory, CompletableFuture<Void> givenUp) throws IOException {
+        Path member = DriverSettings.checkpointMember(task).resolveSibling(Integer.toString(index));
+        prepare(member, Long.MAX_VALUE, directory, givenUp);
+    }
+
+    private void prepare(Path member, long lastStep, TaskDirectory directory, CompletableFuture<Void> givenUp)
+            throws IOException {
         String creator = task.getPrincipal().isEmpty()
                 ? "anonymous"
                 : settings.usesDefaultCheckpoints(task) ? "agent" : "account";
@@ -48,10 +59,10 @@ record CheckpointSetup(DriverSettings settings, DesiredTask task, Optional<Accou
                             "checkpoints",
                             settings.checkpointBase(task),
                             List.of(
-                                    DriverSettings.checkpointMember(task).toString(),
+                                    member.toString(),
                                     creator,
                                     account.map(Account::ids).orElse(""),
-                                    Long.toString(task.getResumeStep()),
+                                    Long.toString(lastStep),
                                     Integer.toString(
                                             task.getAllocation().getTask().getAttempt()),
                                     directory.path().toAbsolutePath().toString()));

@@ -92,8 +92,10 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         Launch.Container added = start.launch().container(position);
         variables.putAll(added.variables());
         all.addAll(added.mounts());
+        boolean isMain = position == start.launch().task().getGroup().getInitContainersCount();
+        List<String> command = isMain ? start.launch().withPrologue(group.getCommandList()) : group.getCommandList();
         ObjectNode spec = new ContainerSpec(
-                        group.getCommandList(),
+                        command,
                         variables,
                         group.getWorkingDir().isEmpty() ? home : group.getWorkingDir(),
                         start.account().uid(),
@@ -115,7 +117,7 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         if (added.configFile().isPresent()) {
             Files.createSymbolicLink(config, added.configFile().get());
         }
-        return group.getCommand(0);
+        return command.getFirst();
     }
 
     private static TaskGroup withImageEnv(TaskGroup group, RootFs image) {

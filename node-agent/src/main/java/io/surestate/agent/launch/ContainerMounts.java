@@ -44,6 +44,9 @@ final class ContainerMounts {
         for (Path own : start.directories()) {
             common.add(mount(pins.pinTaskDirectory(own), own.toString(), false));
         }
+        for (Path volume : start.launch().readOnlyVolumes()) {
+            common.add(mount(pins.pinTaskDirectory(volume), volume.toString(), true));
+        }
         if (group.getNetwork() != NetworkMode.NETWORK_MODE_NONE) {
             Stream.of("/etc/resolv.conf", "/etc/hosts")
                     .filter(file -> Files.exists(Path.of(file)))

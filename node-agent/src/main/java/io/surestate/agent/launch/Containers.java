@@ -8,6 +8,7 @@ import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.agent.registry.ImagePulls;
+import io.surestate.agent.stage.ShellWords;
 import io.surestate.api.ImageName;
 import io.surestate.api.InitContainers;
 import io.surestate.api.Names;

@@ -7,6 +7,7 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.PortRange;
+import io.surestate.api.v1.CheckpointSource;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
 import java.nio.file.Path;
@@ -84,6 +85,19 @@ public record DriverSettings(
     /** Returns the directory that has the checkpoints of all tasks of the job. */
     public Path jobCheckpoints(DesiredTask task) {
         return checkpointBase(task).resolve(task.getAllocation().getTask().getJobUid());
+    }
+
+    /** Returns the directory that has all checkpoints of an earlier job of the task's owner. */
+    public Path jobCheckpoints(DesiredTask task, CheckpointSource source) {
+        return jobCheckpoints(inEarlierJob(task, source));
+    }
+
+    /** Returns the task as it would be in that job, as far as the paths of its checkpoints go. */
+    static DesiredTask inEarlierJob(DesiredTask task, CheckpointSource source) {
+        DesiredTask.Builder earlier = task.toBuilder();
+        earlier.getCheckpointBuilder().setWhere(source.getWhere());
+        earlier.getAllocationBuilder().getTaskBuilder().setJobUid(source.getJobUid());
+        return earlier.build();
     }
 
     /** Returns the directory that has the job's private {@code /tmp} and the like. */

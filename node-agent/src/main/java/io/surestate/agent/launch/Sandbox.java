@@ -220,11 +220,15 @@ final class Sandbox {
     /** The mount sources of a task with an image. */
     PinnedSources containerSources(List<Path> volumes) throws IOException {
         Map<Path, Path> trusted = new HashMap<>();
-        if (task.hasCheckpoint() && settings.usesDefaultCheckpoints(task)) {
-            Path base = settings.checkpointBase(task);
-            Path member = DriverSettings.checkpointMember(task);
-            // Links below the base are the job's, and must not be resolved.
-            trusted.put(base.resolve(member), files.realPath(base).resolve(member));
+        for (DesiredTask publisher : task.hasResumeSource()
+                ? List.of(task, DriverSettings.inEarlierJob(task, task.getResumeSource()))
+                : List.of(task)) {
+            if (publisher.hasCheckpoint() && settings.usesDefaultCheckpoints(publisher)) {
+                Path base = settings.checkpointBase(publisher);
+                Path member = DriverSettings.checkpointMember(publisher);
+                // Links below the base are the job's, and must not be resolved.
+                trusted.put(base.resolve(member), files.resolve(base).resolve(member));
+            }
         }
         trusted.put(directory.work(), directory.work().toRealPath());
         for (Path volume : inDataDir(volumes)) {

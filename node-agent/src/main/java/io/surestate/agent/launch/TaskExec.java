@@ -5,6 +5,7 @@ import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.stage.ShellWords;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecStart;

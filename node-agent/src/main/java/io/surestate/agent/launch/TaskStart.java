@@ -155,6 +155,9 @@ public final class TaskStart {
         }
         Launch launch = new Launch(BatchFiles.withoutContainerScript(task, directory.work()), directory.work());
         prestart.run(launch);
+        if (task.hasResumeSource() && checkpoints.isPresent()) {
+            new ResumeCopy(setup, directory, givenUp).addTo(launch);
+        }
         setup.recordFileSystem(checkpoints, directory);
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
         String user = account.map(Account::name).orElseGet(() -> System.getProperty("user.name"));
@@ -162,7 +165,7 @@ public final class TaskStart {
         defaults.putAll(Map.of("USER", user, "LOGNAME", user));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
                 ? plan(
-                        launch.task(),
+                        launch,
                         directory,
                         sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
@@ -215,7 +218,7 @@ public final class TaskStart {
     }
 
     private LaunchPlan plan(
-            DesiredTask task,
+            Launch launch,
             TaskDirectory directory,
             Optional<String> account,
             Optional<ControlGroup> control,
@@ -223,6 +226,7 @@ public final class TaskStart {
             Map<String, String> environment,
             List<LaunchPlan.Field> sandbox)
             throws IOException {
+        DesiredTask task = launch.task();
         TaskGroup group = task.getGroup();
         return new LaunchPlan(
                 control.map(ControlGroup::procsFiles).orElse(List.of()),
@@ -232,7 +236,7 @@ public final class TaskStart {
                 account,
                 group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
                 environment,
-                BatchFiles.prepare(task, environment, directory.work()),
+                launch.withPrologue(BatchFiles.prepare(task, environment, directory.work())),
                 sandbox);
     }
 

@@ -24,6 +24,9 @@ public final class Launch {
 
     private final List<Mount> sharedMounts = new ArrayList<>();
 
+    private final List<Path> readOnlyVolumes = new ArrayList<>();
+    private final StringBuilder prologue = new StringBuilder();
+
     /** One instruction to {@code launcher.pl}. */
     public record Instruction(String kind, String value) {}
 
@@ -57,6 +60,28 @@ public final class Launch {
     /** Mounts a path of the node into the task's containers, at the same path, whatever {@code drivers.mounts} allows. */
     public void addVolume(Path path) {
         volumes.add(path);
+    }
+
+    /** Works like {@link #addVolume}, but the containers cannot write there. */
+    public void addReadOnlyVolume(Path path) {
+        readOnlyVolumes.add(path);
+    }
+
+    public List<Path> readOnlyVolumes() {
+        return List.copyOf(readOnlyVolumes);
+    }
+
+    /** Adds lines for {@code sh} that the task runs before its program. If they fail, the task does. */
+    public void addPrologue(String lines) {
+        prologue.append("(\n").append(lines).append(") </dev/null || exit\n");
+    }
+
+    /** Returns the command that runs the prologues, and then becomes the program. */
+    public List<String> withPrologue(List<String> program) {
+        return prologue.isEmpty()
+                ? program
+                : Stream.concat(Stream.of("/bin/sh", "-c", prologue + "exec \"$@\"", "surestate"), program.stream())
+                        .toList();
     }
 
     public List<Path> volumes() {

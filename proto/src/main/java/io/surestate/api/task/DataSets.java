@@ -2,6 +2,7 @@ package io.surestate.api.task;
 
 import io.surestate.api.Checksums;
 import io.surestate.api.Roles;
+import io.surestate.api.v1.CheckpointSource;
 import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Job;
@@ -26,9 +27,16 @@ public final class DataSets {
      * under the same version.
      */
     private static String id(String tenant, String principal, TaskGroup group, DataSet dataSet) {
-        String key = String.join("\0", tenant, principal, group.getUser(), dataSet.getPath(), dataSet.getVersion());
+        String key = String.join("\0", tenant, principal, group.getUser(), dataSet.getPath(), version(dataSet));
         return HexFormat.of()
                 .formatHex(Checksums.sha256().digest(key.getBytes(StandardCharsets.UTF_8)), 0, ID_CHARS / 2);
+    }
+
+    private static String version(DataSet dataSet) {
+        CheckpointSource source = dataSet.getSource();
+        return dataSet.hasSource()
+                ? source.getJobUid() + "@" + source.getStep() + "/" + source.getVersion() + "/" + dataSet.getAllTasks()
+                : dataSet.getVersion();
     }
 
     /** Returns the ids of the data sets of all groups of a job. */

@@ -3,6 +3,7 @@ package io.surestate.api.task;
 import io.surestate.api.ImageName;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.CheckpointPolicy;
+import io.surestate.api.v1.DataSet;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeStatus;
@@ -43,9 +44,12 @@ public final class TaskPaths {
         group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
         group.getDataSetsList().forEach(dataSet -> paths.add(dataSet.getPath()));
         paths.removeIf(path -> !path.startsWith("/"));
-        checkpoint
-                .map(CheckpointPolicy::getWhere)
-                .ifPresent(where -> paths.add(where.isEmpty() ? CHECKPOINT_DIR : where));
+        Stream.concat(
+                        checkpoint.map(CheckpointPolicy::getWhere).stream(),
+                        group.getDataSetsList().stream()
+                                .filter(DataSet::hasSource)
+                                .map(dataSet -> dataSet.getSource().getWhere()))
+                .forEach(where -> paths.add(where.isEmpty() ? CHECKPOINT_DIR : where));
         return paths.stream().map(TaskPaths::normalize).toList();
     }
 

@@ -397,6 +397,9 @@ public final class FeatureLevels {
     /** A node has a closure for each owner, and a maintenance keeps a record of each node's hook. */
     public static final int CLOSURES = 14;
 
+    /** A job can start from a step of an earlier job, and its status has the directory of its checkpoints. */
+    public static final int RESUMED_JOBS = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

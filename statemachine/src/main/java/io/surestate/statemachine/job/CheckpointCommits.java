@@ -2,10 +2,14 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.Checkpoint;
 import io.surestate.api.v1.CheckpointCommit;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
 import java.util.List;
 
 /** Remembers when a job committed its last checkpoints, so that a rollback knows how much work it gives up. Pure. */
@@ -27,6 +31,20 @@ public final class CheckpointCommits {
                 .addAllCommits(
                         earlier.subList(Math.max(0, earlier.size() + 1 - AgentLimits.KEPT_STEPS_MAX), earlier.size()))
                 .addCommits(commit(checkpoint, status.getProductiveMillis() + inRun));
+    }
+
+    /** Gives a new job the step of the earlier job from which it resumes. */
+    static void resume(StateTransaction txn, JobEdit edit) {
+        JobSpec spec = edit.job().getSpec();
+        if (spec.hasResumeSource() && txn.hasLevel(FeatureLevels.RESUMED_JOBS)) {
+            Checkpoint checkpoint = Checkpoint.newBuilder()
+                    .setStep(spec.getResumeSource().getStep())
+                    .setCommittedMillis(txn.timestampMillis())
+                    .build();
+            add(edit.status(), checkpoint);
+            edit.status().setCheckpoint(checkpoint);
+            CheckpointSources.location(spec.getResumeSource()).ifPresent(edit.status()::setCheckpointLocation);
+        }
     }
 
     /** Prepares for a productive time that begins anew at zero. */

@@ -1,5 +1,8 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Roles;
+import io.surestate.api.task.CheckpointSources;
+import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.CheckpointLocation;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
@@ -24,6 +27,13 @@ final class CheckpointDirectories {
         if (all.isEmpty()) {
             return;
         }
+        if (entry.job().getSpec().hasCheckpoint() && txn.hasLevel(FeatureLevels.RESUMED_JOBS)) {
+            txn.state()
+                    .node(all.get(0).getNode())
+                    .ifPresent(node -> edit.status()
+                            .setCheckpointDir(
+                                    path(entry.job(), node.node().getSpec().getCheckpointDir())));
+        }
         // A directory that one node has on its disk and another mounts is exported.
         boolean local = all.stream().allMatch(CheckpointLocation::getLocal);
         if (local || (usesAgentsDirectory(entry.job().getSpec()) && all.get(0).getId() != 0)) {
@@ -33,10 +43,21 @@ final class CheckpointDirectories {
         }
     }
 
+    /** Returns an empty text if the agent has not named its {@code checkpointDir}, and the job needs that. */
+    private static String path(Job job, String ofAgent) {
+        String where = TaskPaths.normalize(job.getSpec().getCheckpoint().getWhere());
+        if (!where.isEmpty() && !where.equals(ofAgent)) {
+            return TaskPaths.normalize(where + "/" + job.getUid());
+        }
+        String tenant = job.getPrincipal().equals(Roles.ANONYMOUS) ? "" : "/tenants/" + job.getTenant();
+        return ofAgent.isEmpty() ? "" : ofAgent + tenant + "/" + job.getUid();
+    }
+
     /** Fails a gang that has just started if its tasks have different directories, since no other placement could resume it. */
     static void refuseUnshared(StateTransaction txn, JobEntry entry) {
         Job job = entry.job();
-        if (!job.getSpec().hasCheckpoint() || job.getStatus().hasCheckpoint() || entry.state() != JobState.RUNNING) {
+        boolean hasOwnStep = job.getStatus().hasCheckpoint() && !CheckpointSources.isResuming(job);
+        if (!job.getSpec().hasCheckpoint() || hasOwnStep || entry.state() != JobState.RUNNING) {
             return;
         }
         List<CheckpointLocation> known =

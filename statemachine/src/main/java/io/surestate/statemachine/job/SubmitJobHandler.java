@@ -109,6 +109,7 @@ public final class SubmitJobHandler {
                 return JobArrays.create(edit);
             }
         }
+        CheckpointCommits.resume(txn, edit);
         edit.event(JobEventKind.JOB_EVENT_KIND_SUBMITTED, Words.counted(taskCount(job), "task"));
         Job done = edit.commit();
         addTasks(txn, done);

@@ -76,6 +76,13 @@ final class JobOptions {
             description = "Reserve a port of each name on the job's nodes; gcs becomes SURESTATE_PORT_GCS.")
     private List<String> ports = List.of();
 
+    @Option(
+            names = "--resume-from",
+            paramLabel = "JOB[@STEP]",
+            description =
+                    "Start from a copy of a committed checkpoint of an earlier job of yours, by default its newest.")
+    private Optional<String> resumeFrom = Optional.empty();
+
     @Mixin
     private final ResourceOptions resources = new ResourceOptions();
 
@@ -153,6 +160,10 @@ final class JobOptions {
         }
         scheduling.applyTo(job.getSpecBuilder(), submitter);
         notifications.applyTo(job.getSpecBuilder());
+        if (resumeFrom.filter(String::isEmpty).isPresent()) {
+            throw Values.bad("--resume-from", "", "JOB or JOB@STEP");
+        }
+        resumeFrom.ifPresent(job.getSpecBuilder()::setResumeFrom);
         // The server refuses a name that the option repeats.
         List<String> ofFile = job.getSpec().getPortsList();
         ports.stream()

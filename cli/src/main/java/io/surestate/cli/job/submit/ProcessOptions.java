@@ -62,6 +62,13 @@ final class ProcessOptions {
                     "Give the tasks a read-only copy of a directory on shared storage, in $SURESTATE_DATA_NAME; may be repeated.")
     private List<String> dataSets = List.of();
 
+    @Option(
+            names = "--checkpoint-input",
+            paramLabel = "NAME=JOB[@STEP]",
+            description =
+                    "Give the tasks a read-only copy of a committed checkpoint of a job of yours, in $SURESTATE_DATA_NAME; may be repeated.")
+    private List<String> checkpoints = List.of();
+
     /** Lists the values of {@code --output} that are not files. */
     static final class Formats implements Iterable<String> {
         @Override
@@ -92,6 +99,13 @@ final class ProcessOptions {
             group.addInputsBuilder().setJob(parts[0]).setPath(parts.length == 2 ? parts[1] : "");
         }
         dataSets.forEach(text -> group.addAllDataSets(DataSetOption.parse(text, submitter)));
+        for (String checkpoint : checkpoints) {
+            String[] parts = checkpoint.split("=", 2);
+            if (parts.length < 2 || parts[1].isEmpty()) {
+                throw Values.bad("--checkpoint-input", checkpoint, "NAME=JOB[@STEP], such as model=train@200");
+            }
+            group.addDataSetsBuilder().setName(parts[0]).setCheckpoint(parts[1]);
+        }
         secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.

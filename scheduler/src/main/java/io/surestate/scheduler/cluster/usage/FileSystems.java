@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.usage;
 
 import io.surestate.api.task.CheckpointLocations;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.task.DataSets;
 import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.CheckpointLocation;
@@ -91,12 +92,25 @@ public final class FileSystems {
     /** Returns what the job needs that some node lacks. A gang without checkpoints so far takes the directory that most nodes share. */
     public Needs neededBy(Job job) {
         Optional<CheckpointLocation> checkpoints = CheckpointLocations.of(job)
-                .filter(location -> location.getLocal() || mostShared.isPresent())
+                .filter(this::excludesNodes)
+                .or(() -> ofDataSets(job.getSpec()))
                 .or(() -> mostShared.filter(any -> needsSharedDirectory(job.getSpec())));
         List<DataSetFilter.Need> dataSets = dataSets(job);
         return nodesByPath.isEmpty() && checkpoints.isEmpty() && dataSets.isEmpty()
                 ? Needs.NONE
                 : new Needs(hungPaths(job.getSpec()), checkpoints, dataSets);
+    }
+
+    private boolean excludesNodes(CheckpointLocation location) {
+        return location.getLocal() || mostShared.isPresent();
+    }
+
+    /** Returns where those of its data sets lie that are checkpoints. A node's own disk is the narrower place. */
+    private Optional<CheckpointLocation> ofDataSets(JobSpec spec) {
+        return CheckpointSources.ofDataSets(spec)
+                .flatMap(source -> CheckpointSources.location(source).stream())
+                .filter(this::excludesNodes)
+                .max(Comparator.comparing(CheckpointLocation::getLocal));
     }
 
     private List<DataSetFilter.Need> dataSets(Job job) {

@@ -24,6 +24,15 @@ final class DataSetAdmission {
             if (!names.add(dataSet.getName())) {
                 throw Problems.invalid(Names.message(at + ".name", dataSet.getName(), "each name once"));
             }
+            if (!dataSet.getCheckpoint().isEmpty()) {
+                if (!dataSet.getPath().isEmpty() || !dataSet.getVersion().isEmpty()) {
+                    throw Problems.invalid(at + ".checkpoint: given with path or version (expected: only one of them)");
+                }
+                continue;
+            }
+            if (dataSet.getAllTasks()) {
+                throw Problems.invalid(at + ".allTasks: true (expected: only with checkpoint)");
+            }
             JobAdmission.absolutePath(at + ".path", dataSet.getPath());
             String path = TaskPaths.normalize(dataSet.getPath());
             if (path.length() <= 1) {

@@ -10,7 +10,6 @@ import io.surestate.api.v1.JobsPage;
 import io.surestate.api.v1.ParseJobResponse;
 import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ResizeJobResponse;
-import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.server.transport.rest.Representations;
 import io.surestate.server.transport.rest.Route;
@@ -25,7 +24,7 @@ public final class JobRoutes {
                 new Route<>("POST /v1/jobs", JobsGrpc.getSubmitJobMethod(), "Submit a job")
                         .bind("allow_future")
                         .takes(Route.Body.JOB)
-                        .returns(Job.getDescriptor(), SubmitJobResponse::getJob)
+                        .returns(JobResource.getDescriptor(), Representations::submitted)
                         .creates(Representations::location),
                 new Route<>("POST /v1/jobs:parse", JobsGrpc.getParseJobMethod(), "Convert a job file to JSON")
                         .takes(Route.Body.JOB)

@@ -90,6 +90,7 @@ public record JobSubmissions(
                         outcome.getRejected().getCode(), outcome.getRejected().getMessage()))
                 .or(() -> new GraceLimits(view.state(), job).problem().map(Problems::invalid))
                 .or(() -> BatchAdmission.refusal(view, job))
+                .or(() -> CheckpointAdmission.refusal(job))
                 .or(() -> job.getSpec().getRegionsCount() > 0
                         ? Optional.empty()
                         : cannotRun(view.state(), job, allowFuture));

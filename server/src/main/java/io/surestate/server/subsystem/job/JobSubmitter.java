@@ -2,8 +2,10 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
@@ -18,6 +20,7 @@ import io.surestate.server.subsystem.submithook.Review;
 import io.surestate.server.subsystem.submithook.SubmitHook;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,13 +64,21 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
         return mutations.submit(
                 JobsGrpc.getSubmitJobMethod(),
                 request,
-                view -> JobTarget.dependenciesAreLive(view, job) && !StagingAdmission.hasInputs(job),
+                view -> JobTarget.dependenciesAreLive(view, job)
+                        && !StagingAdmission.hasInputs(job)
+                        && !job.getSpec().hasCheckpoint()
+                        && !CheckpointSources.areNamedBy(job.getSpec()),
                 view -> submission(
                         view,
                         request,
                         tenant,
-                        review.refusal().isPresent() ? job : attached(view, request, submissions.completed(view, job)),
+                        review.refusal().isPresent() ? job : attached(view, request, completed(view, job)),
                         review));
+    }
+
+    private Job completed(StateView view, Job job) {
+        JobSpec spec = new CheckpointAdmission(view, job.getTenant(), job.getPrincipal()).ofJob(job.getSpec());
+        return submissions.completed(view, job.toBuilder().setSpec(spec).build());
     }
 
     /** An array is followed one element at a time, and a peer region may be too old to pass acknowledgements on. */
@@ -88,6 +99,8 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
         int asked = request.getJob().getSpec().getPriority();
         // A priority that the hook has chosen is the site's.
         int priority = job.getSpec().getPriority() == asked ? asked : 0;
+        List<String> namesake = new CheckpointAdmission(applied, job.getTenant(), job.getPrincipal())
+                .warning(job).stream().toList();
         return new Mutations.Mutation<>(
                 JobsGrpc.getSubmitJobMethod(),
                 request,
@@ -101,6 +114,7 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                         .setJob(done.revision() == 0 ? job : done.outcome().getJob())
                         .setRevision(done.revision())
                         .addAllWarnings(review.warnings())
+                        .addAllWarnings(namesake)
                         .build(),
                 submissions.seals().fingerprints(applied.state(), request));
     }

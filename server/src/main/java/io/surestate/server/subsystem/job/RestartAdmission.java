@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.server.api.Problems;
 
@@ -16,6 +17,10 @@ final class RestartAdmission {
         if (!spec.getNoRequeue() && after > 0 && attempts < after + 2) {
             throw Problems.invalid("retry.maxAttempts: " + attempts + " (expected: at least " + (after + 2)
                     + ", so that one is left after checkpoint.rollBackAfter)");
+        }
+        if (spec.getRegionsCount() > 0 && CheckpointSources.areNamedBy(spec)) {
+            throw Problems.invalid(
+                    "regions: set (expected: none in a job that names a checkpoint, which stays in its region)");
         }
         if (spec.getNoRequeue()) {
             exclude("retry.maxAttempts above 1", attempts > 1);

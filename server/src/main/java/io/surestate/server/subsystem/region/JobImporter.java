@@ -5,6 +5,7 @@ import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.StagedFiles;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.EstimateJobRequest;
 import io.surestate.api.v1.EstimateJobResponse;
@@ -104,7 +105,12 @@ public record JobImporter(
                 .orElseThrow(() -> Problems.invalid(Names.message(
                         "tenant", sent.getTenant(), "one of the tenants of region " + origin.getName() + " there")));
         JobSpec spec = sent.getSpec();
-        if (spec.getRegionsCount() > 0 || spec.hasArray() || spec.hasDependencies() || StagedFiles.areNeededBy(spec)) {
+        if (spec.getRegionsCount() > 0
+                || spec.hasArray()
+                || spec.hasDependencies()
+                || StagedFiles.areNeededBy(spec)
+                || CheckpointSources.areNamedBy(spec)
+                || CheckpointSources.of(spec).findAny().isPresent()) {
             throw Problems.invalid(
                     "regions, array, dependencies, upload or inputs: set (expected: none in a job of a peer)");
         }

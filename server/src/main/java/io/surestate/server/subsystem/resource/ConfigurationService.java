@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
+import io.surestate.api.Services;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.MaintenanceLimits;
 import io.surestate.api.limits.SchedulingLimits;
@@ -18,11 +19,13 @@ import io.surestate.api.v1.DiffResourcesResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetResourceRequest;
 import io.surestate.api.v1.GetResourceResponse;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListResourcesResponse;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceRef;
+import io.surestate.api.v1.Service;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
@@ -37,6 +40,7 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.attestation.CollateralExpiry;
 import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.job.CheckpointAdmission;
 import io.surestate.server.subsystem.secret.JobSeals;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.resource.ResourceKind;
@@ -119,7 +123,30 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             StateView view, List<ConfigResource> given, List<ConfigResource> admitted, boolean dryRun) {
         ServiceSeals services = new ServiceSeals(view.state(), seals, dryRun);
         return ResourceAdmission.withStoredDefaults(
-                view, given, admitted.stream().map(services::seal).toList());
+                view,
+                given,
+                admitted.stream()
+                        .map(resource -> withCheckpoints(view, resource))
+                        .map(services::seal)
+                        .toList());
+    }
+
+    /** All replicas get the step that was meant when their template was applied. */
+    private static ConfigResource withCheckpoints(StateView view, ConfigResource resource) {
+        if (!resource.hasService()) {
+            return resource;
+        }
+        Service given = resource.getService();
+        JobSpec template = new CheckpointAdmission(
+                        view, given.getTenant(), Callers.current().getPrincipal())
+                .ofTemplate(
+                        given.getTemplate(),
+                        ResourceKinds.SERVICE
+                                .in(view.state())
+                                .getOrDefault(Services.key(given), Service.getDefaultInstance()));
+        return resource.toBuilder()
+                .setService(given.toBuilder().setTemplate(template))
+                .build();
     }
 
     private Mutations.Mutation<ApplyResourcesRequest, ChangeResourcesResponse> put(

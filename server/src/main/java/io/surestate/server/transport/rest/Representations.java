@@ -61,6 +61,13 @@ public final class Representations {
         return job.build();
     }
 
+    public static JobResource submitted(SubmitJobResponse reply) {
+        return JobResource.newBuilder()
+                .setJob(reply.getJob())
+                .addAllWarnings(reply.getWarningsList())
+                .build();
+    }
+
     public static NodeResource node(GetNodeResponse reply) {
         return NodeResource.newBuilder()
                 .setNode(reply.getNode())

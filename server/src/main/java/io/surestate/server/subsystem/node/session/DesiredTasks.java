@@ -5,6 +5,7 @@ import io.surestate.api.Roles;
 import io.surestate.api.StallPolicies;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.StallLimits;
+import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CheckpointPolicy;
@@ -191,7 +192,7 @@ final class DesiredTasks {
             // moved.
             return DesiredStateLimit.brief(task);
         }
-        return task.toBuilder()
+        return VersionCheck.forStart(entry.node(), task).toBuilder()
                 .addAllImages(ImageDigests.of(state, job, task.getGroup()))
                 .mergeFrom(
                         startData.of(state, job, task.getGroup(), entry.node().getName()))
@@ -272,6 +273,9 @@ final class DesiredTasks {
     private static void addLaunchData(Job job, DesiredTask.Builder desired) {
         JobSpec spec = job.getSpec();
         JobGates.element(job).ifPresent(desired::setElement);
+        if (CheckpointSources.isResuming(job)) {
+            desired.setResumeSource(spec.getResumeSource());
+        }
         desired.setTimeLimitMillis(spec.getTimeLimitMillis()).setSavesState(spec.hasSavesState());
         if (spec.hasTimeLimitSignal()) {
             desired.setTimeLimitSignal(spec.getTimeLimitSignal());

@@ -1,10 +1,14 @@
 package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.Names;
+import io.surestate.api.v1.DataSet;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.HookKind;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.statemachine.node.AgentVersions;
 
@@ -45,5 +49,19 @@ final class VersionCheck {
                                         "version",
                                         hello.getAgentVersion(),
                                         AgentVersions.OLDEST_SERVED + " or newer; upgrade the agent")));
+    }
+
+    /** Fails a task that an agent of the last release would start without what it needs. */
+    static DesiredTask forStart(Node node, DesiredTask task) {
+        boolean needsNewAgent = task.hasResumeSource()
+                || task.getGroup().getDataSetsList().stream().anyMatch(DataSet::hasSource);
+        return needsNewAgent && node.getStatus().getAgentVersion().startsWith("0.8.")
+                ? task.toBuilder()
+                        .setStartErrorCode(EndCode.END_CODE_LAUNCH_FAILED)
+                        .setStartError(
+                                "the agent of node " + node.getName()
+                                        + " is too old for setup and for the checkpoints of other jobs (expected: 0.9.0 or newer)")
+                        .build()
+                : task;
     }
 }

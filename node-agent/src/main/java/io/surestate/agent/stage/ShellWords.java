@@ -1,17 +1,17 @@
-package io.surestate.agent.launch;
+package io.surestate.agent.stage;
 
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Quotes words for a POSIX shell. */
-final class ShellWords {
+public final class ShellWords {
     private ShellWords() {}
 
-    static String quote(String word) {
+    public static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    static String join(List<String> words) {
+    public static String join(List<String> words) {
         return words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     }
 }
