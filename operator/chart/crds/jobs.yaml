@@ -293,8 +293,11 @@ spec:
                     type: object
                     properties:
                       name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
-                      path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
-                      version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                      path: {description: "Absolute path on the nodes, which the job's account can read. Required without `checkpoint`.", type: string}
+                      version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required with `path`.", type: string}
+                      checkpoint: {description: "In place of `path` and `version`: a committed step of a job of the same owner, written as the job's `resumeFrom`. The variable names the file or directory that the job's first task has published. Default: none.", type: string}
+                      allTasks: {description: "With `checkpoint`: the variable names a directory that has the step of each task, as `GROUP/INDEX`. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                      all_tasks: {description: "This is another spelling of allTasks.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 data_sets:
                   description: "This is another spelling of dataSets."
                   type: array
@@ -304,7 +307,16 @@ spec:
                       name: {type: string}
                       path: {type: string}
                       version: {type: string}
+                      checkpoint: {type: string}
+                      allTasks: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                      all_tasks: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 withheld: {description: "Written by the server if it leaves out the group's script, arguments and variables, which only the owner and admins get. Such a group cannot be submitted. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                setup:
+                  description: "Installs what the tasks need into a directory that their node keeps for later jobs. Default: none."
+                  type: object
+                  properties:
+                    command: {description: "A script for `sh -e` of at most 16,384 characters. Required.", type: string}
+                    files: {description: "At most 32 files of up to 64Mi that decide the result, such as a lock file: in the upload or the working directory, or at an absolute path on the node. Default: none.", type: array, items: {type: string}}
                 tenant: {description: "Tenant that owns the job; a tenant in the request header takes precedence. Default: `default`.", type: string}
                 uid: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 principal: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
@@ -557,8 +569,11 @@ spec:
                           type: object
                           properties:
                             name: {description: "A DNS label, unique in the group. Tasks find the copy of `weights` in `SURESTATE_DATA_WEIGHTS`. Required.", type: string}
-                            path: {description: "Absolute path on the nodes, which the job's account can read. Required.", type: string}
-                            version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required.", type: string}
+                            path: {description: "Absolute path on the nodes, which the job's account can read. Required without `checkpoint`.", type: string}
+                            version: {description: "A line of 1 to 128 characters. A node copies the path again only for another version. Required with `path`.", type: string}
+                            checkpoint: {description: "In place of `path` and `version`: a committed step of a job of the same owner, written as the job's `resumeFrom`. The variable names the file or directory that the job's first task has published. Default: none.", type: string}
+                            allTasks: {description: "With `checkpoint`: the variable names a directory that has the step of each task, as `GROUP/INDEX`. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                            all_tasks: {description: "This is another spelling of allTasks.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       data_sets:
                         description: "This is another spelling of dataSets."
                         type: array
@@ -568,7 +583,16 @@ spec:
                             name: {type: string}
                             path: {type: string}
                             version: {type: string}
+                            checkpoint: {type: string}
+                            allTasks: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                            all_tasks: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       withheld: {description: "Written by the server if it leaves out the group's script, arguments and variables, which only the owner and admins get. Such a group cannot be submitted. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
+                      setup:
+                        description: "Installs what the tasks need into a directory that their node keeps for later jobs. Default: none."
+                        type: object
+                        properties:
+                          command: {description: "A script for `sh -e` of at most 16,384 characters. Required.", type: string}
+                          files: {description: "At most 32 files of up to 64Mi that decide the result, such as a lock file: in the upload or the working directory, or at an absolute path on the node. Default: none.", type: array, items: {type: string}}
                 retry:
                   description: "What happens when a task fails. Default: no retry."
                   type: object
@@ -715,6 +739,8 @@ spec:
                 resize_time: {description: "This is another spelling of resizeTime.", type: string}
                 imexChannel: {description: "A DNS label. All jobs of the tenant with this name run in one NVLink domain and have the same IMEX channel, so their GPUs can reach each other's memory. It needs devices, sets `topology.within` to `nvlink`, and excludes `regions`. Default: none.", type: string}
                 imex_channel: {description: "This is another spelling of imexChannel.", type: string}
+                resumeFrom: {description: "The job starts from a copy of a committed step of an earlier job of the same owner: `JOB` for its newest, or `JOB@STEP`, by name or uid. Without a `checkpoint` of its own it gets that job's. Not with `regions`. Default: it starts from the beginning.", type: string}
+                resume_from: {description: "This is another spelling of resumeFrom.", type: string}
                 status: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 element: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 origin: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

@@ -4,6 +4,7 @@ import hashlib
 import os
 import shutil
 import sys
+import time
 import unittest
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -89,3 +90,13 @@ check.assertAlmostEqual(by_label["a"], by_job["roles"] + by_job["fails"], places
 (total,) = client.usage(since=began)["usage"]
 check.assertEqual(total["tenant"], "laptop")
 check.assertAlmostEqual(total["cpuHoursHeld"] / sum(by_job.values()), 1, places=1)
+
+small = {"resources": {"cpu": "10m", "memory": "32Mi"}, "name": "train", "checkpoint": {"interval": "1s"}}
+failed = client.submit(small, command="cd $SURESTATE_CHECKPOINT_DIR; echo 7 >new; mv new 7; sleep 1000")
+while "checkpoint" not in client.get(failed)["status"]:
+    time.sleep(0.1)
+check.assertTrue(client.wait(client.cancel(failed))["status"]["checkpointDir"].endswith("/laptop/" + failed["uid"]))
+with check.assertWarnsRegex(UserWarning, "step 7.*resumeFrom: " + failed["uid"]):
+    client.wait(client.submit(small, command="true"))
+resumed = client.submit(small, command="cat $SURESTATE_CHECKPOINT", resumeFrom=failed["uid"])
+check.assertEqual("".join(client.logs(resumed, follow=True)), "7\n")

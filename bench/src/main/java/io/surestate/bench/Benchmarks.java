@@ -3,6 +3,7 @@ package io.surestate.bench;
 import io.surestate.bench.commit.ColdStart;
 import io.surestate.bench.compare.Compare;
 import io.surestate.bench.data.DataSetCopy;
+import io.surestate.bench.data.SetupStart;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
 import io.surestate.bench.job.ReplayYear;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
             CrashRestartTime.class,
             DataSetCopy.class,
             DataSetReplay.class,
+            SetupStart.class,
             Faults.class,
             HistoryQueries.class,
             ReplayYear.class,

@@ -140,8 +140,9 @@ final class AgentAssembly {
         stages.add(fileSystems);
         stages.add(logCopies);
         images.ifPresent(stages::add);
-        stages.add(new Staging(client, settings.tasksDir(), threads.commands()));
-        stages.addAll(storage.stages(settings));
+        Staging staging = new Staging(client, settings.tasksDir(), threads.commands());
+        stages.add(staging);
+        stages.addAll(storage.stages(settings, staging));
         stages.add(power);
         node.gpuMemoryStage().ifPresent(stages::add);
         hooks.prolog().ifPresent(stages::add);

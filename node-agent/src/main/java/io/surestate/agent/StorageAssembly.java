@@ -5,10 +5,12 @@ import static io.surestate.agent.AgentConfig.set;
 import io.surestate.agent.cache.DiskCache;
 import io.surestate.agent.dataset.DataSetCache;
 import io.surestate.agent.dataset.DataSetStage;
+import io.surestate.agent.dataset.SetupStage;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskView;
 import io.surestate.agent.stage.TaskStage;
+import io.surestate.agent.staging.Staging;
 import io.surestate.agent.storage.DiskDirectory;
 import io.surestate.agent.storage.DiskSizes;
 import io.surestate.agent.storage.LocalDisk;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -175,14 +178,13 @@ final class StorageAssembly {
         }
     }
 
-    List<TaskStage> stages(DriverSettings settings) {
+    List<TaskStage> stages(DriverSettings settings, Staging staging) {
         DataSetStage.Views views = task -> TaskView.of(settings, task);
+        Executor workers = agent.threads().commands();
         return Stream.concat(
-                        Stream.of(new DataSetStage(
-                                cache,
-                                views,
-                                settings::jobCheckpoints,
-                                agent.threads().commands())),
+                        Stream.of(
+                                new DataSetStage(cache, views, settings::jobCheckpoints, workers),
+                                new SetupStage(cache, views, staging::filesOf, settings.tasksDir(), workers)),
                         stage.stream())
                 .toList();
     }

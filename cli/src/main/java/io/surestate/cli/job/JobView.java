@@ -272,7 +272,10 @@ final class JobView {
     private static String dataSets(Job job) {
         return job.getSpec().getGroupsList().stream()
                 .flatMap(group -> group.getDataSetsList().stream())
-                .map(one -> one.getName() + "=" + (one.getCheckpoint().isEmpty() ? one.getPath() + "@" + one.getVersion() : "checkpoint " + one.getCheckpoint()))
+                .map(one -> one.getName() + "="
+                        + (one.getCheckpoint().isEmpty()
+                                ? one.getPath() + "@" + one.getVersion()
+                                : "checkpoint " + one.getCheckpoint()))
                 .distinct()
                 .collect(Collectors.joining(", "));
     }

@@ -55,7 +55,9 @@ final class ContainerStepFields {
         String reserved = RESERVED + "|" + environment.getOrDefault("SURESTATE_PLUGIN_VARIABLES", "");
         List<String> fields = new ArrayList<>(confinement());
         environment.forEach((name, path) -> {
-            if (name.equals(TaskPaths.STORAGE_VARIABLE) || name.startsWith(DataSets.VARIABLE_PREFIX)) {
+            if (name.equals(TaskPaths.STORAGE_VARIABLE)
+                    || name.equals(TaskPaths.SETUP_VARIABLE)
+                    || name.startsWith(DataSets.VARIABLE_PREFIX)) {
                 fields.addAll(List.of(
                         "source " + path,
                         "target " + path,

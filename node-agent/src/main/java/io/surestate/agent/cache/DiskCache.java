@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -51,6 +52,9 @@ public final class DiskCache {
 
     /** This file has the id of the boot that has written the entry, until all of that is on the disk. */
     private static final String UNSYNCED = "unsynced";
+
+    /** An entry has this file while it is still being written in its place. */
+    public static final String UNFINISHED = "unfinished";
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -174,6 +178,7 @@ public final class DiskCache {
     public void sync() throws IOException {
         List<Path> marks = entries(policy.names()).stream()
                 .filter(home -> Files.exists(home.resolve(UNSYNCED)) && !isTorn(home))
+                .filter(home -> !Files.exists(home.resolve(UNFINISHED)))
                 .map(home -> home.resolve(UNSYNCED))
                 .toList();
         for (Path mark : marks) {
@@ -250,7 +255,7 @@ public final class DiskCache {
     public void sweep() throws IOException {
         for (Path left : entries("*" + INCOMPLETE)) {
             if (!String.valueOf(left.getFileName()).startsWith(instance)) {
-                DurableFiles.removeTree(left);
+                delete(left);
             }
         }
         for (Path home : entries(policy.names())) {
@@ -273,8 +278,31 @@ public final class DiskCache {
             Files.move(home, evicted, StandardCopyOption.ATOMIC_MOVE);
         }
         LOG.info("{} evicted: {}", policy.kind(), name);
-        DurableFiles.removeTree(evicted);
+        delete(evicted);
         return true;
+    }
+
+    /** A part of an entry may belong to an account, and is only deleted safely as a tree of its own. */
+    private static void delete(Path home) throws IOException {
+        Path data = home.resolve("data");
+        if (Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
+            DurableFiles.removeTree(data);
+        }
+        DurableFiles.removeTree(home);
+    }
+
+    /** Measures an entry again that has been written in its place. */
+    public static void remeasure(Path home) throws IOException {
+        note(home, new Space(du(home, "-B1"), du(home, "--inodes")));
+    }
+
+    /** Files that vanish meanwhile make du fail, but it still prints the sum. */
+    private static long du(Path home, String unit) {
+        return new Program("sh", DISK_BOUNDS)
+                                .run(List.of("-c", "du -sx $0 -- \"$1\" 2>/dev/null; true", unit, home.toString()))
+                        instanceof Program.Output usage
+                ? Long.parseLong("0" + usage.text().split("\t", 2)[0])
+                : 0;
     }
 
     /** Records the size of an entry that is being added, which then need not be measured. */
@@ -293,10 +321,8 @@ public final class DiskCache {
         try {
             String text = Files.exists(noted) ? Files.readString(noted, StandardCharsets.ISO_8859_1) : "";
             if (!text.matches("[0-9]{1,18}")) {
-                text = new Program("du", DISK_BOUNDS).run(List.of("-sx", unit, "--", home.toString()))
-                                instanceof Program.Output usage
-                        ? usage.text().split("\t", 2)[0]
-                        : "";
+                long measured = du(home, unit);
+                text = measured == 0 ? "" : Long.toString(measured);
                 Files.writeString(noted, text, StandardCharsets.US_ASCII);
             }
             return text.isEmpty() ? 0 : Long.parseLong(text);

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 public final class DataSetCache {
     private static final Logger LOG = LoggerFactory.getLogger(DataSetCache.class);
     private static final String NAMES = "?".repeat(DataSets.ID_CHARS) + "-*";
+    private static final String DISABLED =
+            "refused by this node (expected: an agent whose storage.dataSetCacheSize is not 0)";
     private static final long ROOM_POLL_MILLIS = 250;
     private static final Program.Bounds FIND_BOUNDS = Program.Bounds.ofSystem(Duration.ofMinutes(10));
 
@@ -89,8 +91,32 @@ public final class DataSetCache {
         this.sizes = new KnownSizes(capacity);
     }
 
+    static String nameOf(String id, TaskView view) {
+        return id + "-" + view.account().map(own -> Long.toString(own.uid())).orElse("agent");
+    }
+
     static String idOf(String name) {
         return name.substring(0, DataSets.ID_CHARS);
+    }
+
+    /** Returns the disk for the result of a set-up command, or throws if it cannot be used. It may block. */
+    DiskCache usableDisk() throws IOException {
+        settings.diskCheck().require();
+        if (settings.bytesMax() == 0) {
+            throw new IOException(DISABLED);
+        }
+        return disk;
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    /** Takes note of an entry that was added or has grown, and returns whether what is in use still fits. It blocks. */
+    boolean makeRoom() throws IOException {
+        boolean fits = reservations.makeRoom();
+        list();
+        return fits;
     }
 
     /** Keeps the copies of a data set from eviction until it is released as often. */
@@ -132,11 +158,10 @@ public final class DataSetCache {
         if (!ids.stream().allMatch(pins::contains)) {
             throw new IOException("the task was stopped");
         }
-        String reader = view.account().map(own -> Long.toString(own.uid())).orElse("agent");
         List<Copy> together = new ArrayList<>();
         List<Runnable> work = new ArrayList<>();
         for (DataSet source : sources) {
-            together.add(copies.computeIfAbsent(ids.get(together.size()) + "-" + reader, name -> {
+            together.add(copies.computeIfAbsent(nameOf(ids.get(together.size()), view), name -> {
                 Copy copy = new Copy(name);
                 work.add(() -> provide(copy, together, view, source));
                 return copy;
@@ -169,9 +194,7 @@ public final class DataSetCache {
             throw refuse(Map.of(copy.name, LEAST), String.valueOf(unusable.getMessage()));
         }
         if (settings.bytesMax() == 0) {
-            throw refuse(
-                    Map.of(copy.name, LEAST),
-                    "refused by this node (expected: an agent whose storage.dataSetCacheSize is not 0)");
+            throw refuse(Map.of(copy.name, LEAST), DISABLED);
         }
     }
 

@@ -89,7 +89,6 @@ public final class DataSetStage implements TaskStage {
                 needs.put(task.allocationId(), pinned(task.desired()));
             }
         }
-        maintenance = CompletableFuture.runAsync(cache::maintain, workers);
         return List.of();
     }
 
@@ -99,12 +98,13 @@ public final class DataSetStage implements TaskStage {
         return new Need(ids, new CompletableFuture<>(), new CompletableFuture<>());
     }
 
-    /** A node without copies does no work here. */
+    /** The first cleaning follows the recovery of all stages, which pin what is in use. A node without copies then does no work here. */
     @Override
     public void poll(long nowMillis) {
         if (nowMillis >= maintenanceMillis && maintenance.isDone()) {
+            boolean isFirst = maintenanceMillis == 0;
             maintenanceMillis = nowMillis + MAINTENANCE_MILLIS;
-            if (!cache.isIdle()) {
+            if (isFirst || !cache.isIdle()) {
                 maintenance = CompletableFuture.runAsync(cache::maintain, workers);
                 syncing = syncing.isDone() ? CompletableFuture.runAsync(cache::sync, workers) : syncing;
             }

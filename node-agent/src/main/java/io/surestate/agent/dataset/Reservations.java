@@ -33,6 +33,11 @@ final class Reservations {
         return true;
     }
 
+    /** Evicts what is necessary for the entries in use and the copies under way, and returns whether those fit. */
+    synchronized boolean makeRoom() throws IOException {
+        return disk.makeRoom(coming(Map.of(), new Copy("")));
+    }
+
     synchronized boolean hasRoom(Map<String, Space> wanted) throws IOException {
         return disk.hasRoom(coming(wanted, new Copy("")));
     }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * {@link #copyTo}. Only {@link #kill} is thread-safe, and any other call may never return.
  */
 final class Source implements AutoCloseable {
-    private static final String HIDDEN =
+    static final String HIDDEN =
             "hidden from tasks (expected: outside temporary directories and those of the kernel and the agent)";
 
     private final Process process;

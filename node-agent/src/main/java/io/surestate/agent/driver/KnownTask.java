@@ -21,6 +21,9 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
                 .clearCommand()
                 .clearInitContainers();
         task.getGroup().getCommandList().stream().findFirst().ifPresent(group::addCommand);
+        if (group.hasSetup()) {
+            group.getSetupBuilder().clearCommand().clearFiles();
+        }
         for (InitContainer init : task.getGroup().getInitContainersList()) {
             group.addInitContainersBuilder()
                     .setName(init.getName())

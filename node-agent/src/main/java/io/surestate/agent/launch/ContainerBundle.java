@@ -96,7 +96,7 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         List<String> command = isMain ? start.launch().withPrologue(group.getCommandList()) : group.getCommandList();
         ObjectNode spec = new ContainerSpec(
                         command,
-                        variables,
+                        start.launch().withSetupPath(variables),
                         group.getWorkingDir().isEmpty() ? home : group.getWorkingDir(),
                         start.account().uid(),
                         start.account().gid(),

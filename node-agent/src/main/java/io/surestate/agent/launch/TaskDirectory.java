@@ -201,6 +201,11 @@ public record TaskDirectory(Path path) {
         return path.resolve("storage-exceeded");
     }
 
+    /** The cache has no room for what its set-up command writes, so it is to be killed. */
+    public Path setupExceededMark() {
+        return path.resolve("setup-exceeded");
+    }
+
     /** It was killed because it filled the disk, and its files were deleted. */
     public Path evictedMark() {
         return path.resolve("evicted");

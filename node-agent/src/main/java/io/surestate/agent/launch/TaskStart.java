@@ -170,7 +170,8 @@ public final class TaskStart {
                         sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
                         deviceFilter,
-                        mps.applyTo(environment(task, directory, home, checkpoints, devices, defaults)),
+                        launch.withSetupPath(
+                                mps.applyTo(environment(task, directory, home, checkpoints, devices, defaults))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps, launch.volumes()) : List.of())
                 : fromImage(launch, directory, checkpoints, devices, mps, sandbox, user, found)
                         .with(copierFields(launch, directory, account, mps, sandbox));

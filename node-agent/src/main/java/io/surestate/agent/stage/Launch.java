@@ -1,5 +1,6 @@
 package io.surestate.agent.stage;
 
+import io.surestate.api.task.TaskPaths;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Mount;
 import java.nio.file.Path;
@@ -105,6 +106,16 @@ public final class Launch {
                     .setReadOnly(readOnly)
                     .build());
         }
+    }
+
+    /** Returns a task's variables with the programs of its set-up first in {@code PATH}. */
+    public Map<String, String> withSetupPath(Map<String, String> environment) {
+        Map<String, String> changed = new LinkedHashMap<>(environment);
+        Optional.ofNullable(sharedVariables.get(TaskPaths.SETUP_VARIABLE)).ifPresent(directory -> {
+            changed.put(TaskPaths.SETUP_VARIABLE, directory);
+            changed.merge("PATH", directory + "/bin", (rest, first) -> first + ":" + rest);
+        });
+        return changed;
     }
 
     /** Returns the variables that name those directories. */

@@ -47,6 +47,11 @@ public final class Staging implements TaskStage {
         this.workers = workers;
     }
 
+    /** Returns where the files of a task lie once this stage is ready, until the task starts. Only the agent can write there. */
+    public Path filesOf(DesiredTask task) {
+        return StagingDirectory.of(tasksDir, task.getAllocation().getId()).files();
+    }
+
     @Override
     public String name() {
         return "files";

@@ -18,7 +18,6 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TaskUsage;
-import io.surestate.manifest.Quantity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -269,7 +268,8 @@ final class ProcessTask {
             // Cgroups v1 have no memory.oom.group: the kernel killed only one process.
             killer.begin(nowMillis, 0);
         }
-        if (exceedsStorage() && record.exit().isEmpty()) {
+        if (ExceededStorage.reason(desired, directory).isPresent()
+                && record.exit().isEmpty()) {
             killer.begin(nowMillis, 0);
         }
         if (record.leader().isPresent() && !killer.begun()) {
@@ -285,11 +285,6 @@ final class ProcessTask {
                 drain(nowMillis, scan.get().processes(), scans.table());
             }
         }
-    }
-
-    private boolean exceedsStorage() {
-        return desired.getAllocation().getClaim().getStorageCount() > 0
-                && Files.exists(directory.storageExceededMark());
     }
 
     private void signal(long nowMillis, ProcessId leader, ProcessTable table) throws IOException {
@@ -471,14 +466,11 @@ final class ProcessTask {
             end(TaskState.TASK_STATE_CANCELLED, "stopped" + FailureReason.unwritten(record));
         } else if (eviction.isPresent() && !exit.equals(Optional.of(new Exit(0, 0)))) {
             fail(EndCode.END_CODE_STORAGE_EXCEEDED, eviction.get());
-        } else if (exceedsStorage() && !exit.equals(Optional.of(new Exit(0, 0)))) {
+        } else if (ExceededStorage.reason(desired, directory).isPresent()
+                && !exit.equals(Optional.of(new Exit(0, 0)))) {
             fail(
                     EndCode.END_CODE_STORAGE_EXCEEDED,
-                    "killed: its directory held more than its storage of "
-                            + Quantity.formatBytes(desired.getAllocation()
-                                    .getClaim()
-                                    .getStorage(0)
-                                    .getBytes()));
+                    ExceededStorage.reason(desired, directory).orElseThrow());
         } else if (exit.isEmpty()) {
             fail(EndCode.END_CODE_EXIT_UNKNOWN, "its launcher was killed; how the program ended is unknown");
         } else if (!exit.get().equals(new Exit(0, 0))) {

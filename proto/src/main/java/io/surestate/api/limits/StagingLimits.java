@@ -41,6 +41,15 @@ public interface StagingLimits {
     /** Directories of a data set within each other. */
     int DATA_SET_DEPTH_MAX = 64;
 
+    /** Characters of a set-up command. */
+    int SETUP_CHARS_MAX = 16_384;
+
+    /** Files that decide the result of a set-up command. */
+    int SETUP_FILES_MAX = 32;
+
+    /** The size of each of them. */
+    int SETUP_FILE_BYTES_MAX = 64 << 20;
+
     /** Copies of data sets that one node keeps and reports. */
     int COPIES_MAX = 256;
 

@@ -25,6 +25,9 @@ public final class TaskPaths {
     /** This variable names a task's directory on a local disk. */
     public static final String STORAGE_VARIABLE = "SURESTATE_STORAGE_DIR";
 
+    /** This variable names the directory that a set-up command fills. */
+    public static final String SETUP_VARIABLE = "SURESTATE_SETUP_DIR";
+
     private TaskPaths() {}
 
     /** Returns absolute paths and perhaps {@link #CHECKPOINT_DIR}. What only the task's program opens is not among them. */
@@ -43,6 +46,7 @@ public final class TaskPaths {
         addContainer(paths, group.getImage(), group.getMountsList());
         group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
         group.getDataSetsList().forEach(dataSet -> paths.add(dataSet.getPath()));
+        paths.addAll(group.getSetup().getFilesList());
         paths.removeIf(path -> !path.startsWith("/"));
         Stream.concat(
                         checkpoint.map(CheckpointPolicy::getWhere).stream(),

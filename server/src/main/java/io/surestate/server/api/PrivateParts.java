@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Divides a task group into what only its owner, admins and its nodes get, and the rest. Commands and variables are private, also those
- * of init containers. The rest keeps the {@linkplain BatchSupervisor#summary summary} of the command, and the {@linkplain
+ * of init containers and of the set-up. The rest keeps the {@linkplain BatchSupervisor#summary summary} of the command, and the {@linkplain
  * JobFilters#PUBLIC_VARIABLES public variables}. Pure.
  */
 public final class PrivateParts {
@@ -25,6 +25,7 @@ public final class PrivateParts {
     /** Returns whether the group has anything private, sealed or not. */
     public static boolean areIn(TaskGroup group) {
         return group.hasSealed()
+                || !group.getSetup().getCommand().isEmpty()
                 || !group.getEnvList().stream().allMatch(PrivateParts::isPublic)
                 || !BatchSupervisor.summary(group).equals(group.getCommandList())
                 || group.getInitContainersList().stream()
@@ -41,6 +42,9 @@ public final class PrivateParts {
                     .addAllCommand(init.getCommandList())
                     .addAllEnv(init.getEnvList());
         }
+        if (group.hasSetup()) {
+            parts.getSetupBuilder().setCommand(group.getSetup().getCommand());
+        }
         return parts.build();
     }
 
@@ -53,6 +57,9 @@ public final class PrivateParts {
                 .clearEnv()
                 .addAllEnv(sorted(group.getEnvList().stream().filter(PrivateParts::isPublic)));
         rest.getInitContainersBuilderList().forEach(init -> init.clearCommand().clearEnv());
+        if (rest.hasSetup()) {
+            rest.getSetupBuilder().clearCommand();
+        }
         return rest;
     }
 
@@ -66,6 +73,9 @@ public final class PrivateParts {
                 .addAllEnv(sorted(Stream.concat(rest.getEnvList().stream(), parts.getEnvList().stream())));
         for (int i = 0; i < parts.getInitContainersCount(); i++) {
             whole.getInitContainersBuilder(i).mergeFrom(parts.getInitContainers(i));
+        }
+        if (parts.hasSetup()) {
+            whole.mergeSetup(parts.getSetup());
         }
         return whole.build();
     }

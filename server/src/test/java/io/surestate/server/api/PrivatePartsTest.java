@@ -40,6 +40,9 @@ class PrivatePartsTest {
                 init.addEnvBuilder().setName("A").setValue(SECRET);
             }
         }
+        if (random.nextInt(4) == 0) {
+            group.getSetupBuilder().setCommand(SECRET).addFiles("lock");
+        }
         return group.build();
     }
 

@@ -85,6 +85,23 @@ class RerunProcessTest {
     }
 
     @Test
+    void anAnonymousJobResumesWithItsSetUpAndFewerTasks() throws IOException {
+        train("first", 1, 0, "true");
+        ssctl().succeed("job submit --wait --resume-from first@2 -f "
+                + Files.writeString(home.resolve("next.yaml"), """
+                name: next
+                count: 3
+                targetCount: 1
+                minCount: 1
+                resources: {cpu: 100m, memory: 32Mi}
+                setup: {command: 'mkdir $SURESTATE_SETUP_DIR/bin; ln -s /bin/echo $SURESTATE_SETUP_DIR/bin/say'}
+                command: cd $SURESTATE_CHECKPOINT_DIR/.. && say has */*
+                """));
+        assertThat(ssctl().succeed("logs next")).contains("has 0/2 1/2\n");
+        ssctl().succeed("job cancel first");
+    }
+
+    @Test
     void drainWaitsForAJobWithNoRequeueAndItsDeadlineFailsIt() {
         ssctl().succeed("job run --name once --no-requeue --memory 32Mi -- sleep 600");
         awaitOutput("job events once", "STARTED");

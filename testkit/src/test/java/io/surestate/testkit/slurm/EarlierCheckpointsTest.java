@@ -1,118 +1,110 @@
 package io.surestate.testkit.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.InProcessSsctl;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.io.TempDirFactory;
 
-/** Jobs resume from the steps of earlier jobs, and read them, on a secured cluster. Bob's jobs run as nobody. */
+/** Jobs resume from the steps of earlier jobs, and jobs and services read them. */
 @Tag("agent")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class EarlierCheckpointsTest {
-    /** {@code job NAME KEYS SCRIPT [OPTION...]} submits a job of Bob's. {@code train} publishes steps 1 and 2 in each task, and fails. */
-    private static final String FUNCTIONS = """
-            job() {
-              printf 'name: %s\\nresources: {cpu: 10m, memory: 64Mi}\\ncommand: [sh, -ec, "eval \\\\"$S\\\\""]\\n%b\\n' "$1" "$2" >job.yaml
-              bob ssctl job submit -f job.yaml -e S="$3" "${@:4}" >/dev/null
-            }
-            logs() { bob ssctl job wait "$1" >/dev/null 2>&1 || true; bob ssctl job logs "$1" 2>&1 | sed 's/^.main.[0-9]. //'; }
-            publish='save() { cd $SURESTATE_CHECKPOINT_DIR; mkdir new; echo $SURESTATE_JOB $SURESTATE_INDEX $1 >new/state; mv new $1; };'
-            committed() { until bob ssctl get job "$1" | grep -q "Checkpoint: *step $2"; do sleep 0.2; done; }
-            train() {
-              job "$1" "checkpoint: {interval: 1s}\\n$2" "$publish save 1; save 2; until [ -e stop ]; do sleep 0.1; done; exit 1"
-              committed "$1" 2
-              dir=$(bob ssctl get job "$1" | sed -n 's/^Checkpoints in: *//p')
-            }
-            crash() { touch "$dir/main/0/stop"; logs "$1" >/dev/null; }
+class EarlierCheckpointsTest extends SecuredJobs {
+    private static final String SAVE = """
+            save() { cd $SURESTATE_CHECKPOINT_DIR; mkdir new; echo $SURESTATE_JOB $SURESTATE_INDEX $1 >new/state; mv new $1; }
             """;
+    private static final String SHOW = "cat $SURESTATE_CHECKPOINT/state";
 
-    private Optional<SlurmSite> site = Optional.empty();
-    private Path root;
-
-    @BeforeAll
-    void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS, factory = TempDirFactory.Standard.class) Path directory)
-            throws Exception {
-        assumeTrue(
-                System.getProperty("user.name").equals("root")
-                        && Stream.of("/usr/bin/busybox", "/usr/sbin/runc")
-                                .allMatch(tool -> Files.exists(Path.of(tool))),
-                "needs root, runc and busybox-static: run .ci/packages");
-        root = directory;
-        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-        site = Optional.of(new SlurmSite(root));
-        site.get().startNodes(2);
-        run("umask 022; mkdir -p image/bin; cp /usr/bin/busybox image/bin; image/bin/busybox --install image/bin");
+    @Override
+    void startNodes(SlurmSite started) {
+        started.startNodes(2);
     }
 
-    @AfterAll
-    void end() {
-        site.ifPresent(SlurmSite::close);
+    /** Starts a job whose tasks publish steps 1 and 2, and returns the directory that its status shows. */
+    private Path train(String name, int count) throws IOException {
+        bob.succeed(job(
+                name,
+                "checkpoint: {interval: 1s}\ncount: " + count,
+                SAVE + "save 1; save 2; until [ -e stop ]; do sleep 0.3; done; exit 1"));
+        awaitOutput("get job " + name, "Checkpoint: +step 2");
+        return Path.of(bob.succeed("get job " + name).replaceFirst("(?s).*Checkpoints in: +(\\S+).*", "$1"));
     }
 
-    private List<String> run(String script) throws Exception {
-        return site.orElseThrow().run(root, FUNCTIONS + script);
+    private Path crash(String name, Path checkpoints) throws IOException {
+        Files.createFile(checkpoints.resolve("main/0/stop"));
+        assertThat(bob.run("job wait " + name).exitCode()).isNotZero();
+        return checkpoints;
     }
 
     @Test
-    void theFixedJobIsToldHowToResumeAndLeavesTheEarlierFilesAlone() throws Exception {
-        assertThat(run("""
-                train a 'count: 2'; crash a
-                job a 'count: 2\\ncheckpoint: {interval: 1s}' true --dry-run 2>&1 | grep -o "committed step 2.*--resume-from ${dir##*/}" | cut -c1-16
-                job a 'count: 2\\nretry: {maxAttempts: 2, backoff: 100ms}' '
-                  cd $SURESTATE_CHECKPOINT_DIR; cat $SURESTATE_CHECKPOINT/state ../1/2/state
-                  [ $SURESTATE_INDEX = 1 ] || [ $SURESTATE_ATTEMPT = 2 ] || { echo changed >>2/state; exit 1; }' --resume-from a 2>&1
-                logs a
-                cat "$dir"/main/*/2/state
-                """)).containsExactly("committed step 2", "a 0 2", "changed", "a 1 2", "a 1 2", "a 1 2", "a 0 2", "a 1 2");
+    void theFixedJobIsToldHowToResumeAndLeavesTheEarlierFilesAlone() throws IOException {
+        Path earlier = crash("a", train("a", 2));
+        String fixed = job("a", "count: 2\ncheckpoint: {interval: 1s}\nretry: {maxAttempts: 2, backoff: 100ms}", """
+                cd $SURESTATE_CHECKPOINT_DIR
+                [ $SURESTATE_INDEX = 0 ] || exit 0
+                cat $SURESTATE_CHECKPOINT/state ../1/2/state
+                [ $SURESTATE_ATTEMPT = 2 ] || { echo changed >>2/state; exit 1; }
+                """);
+        assertThat(bob.run(fixed + " --dry-run").err()).contains("step 2", "--resume-from " + earlier.getFileName());
+        assertThat(alice.run(fixed + " --dry-run").err()).doesNotContain("--resume-from");
+
+        assertThat(bob.run(fixed + " --resume-from a").err()).doesNotContain("--resume-from");
+
+        assertThat(log(bob, "a")).containsExactly("a 0 2", "a 1 2", "changed");
+        assertThat(earlier.resolve("main/0/2/state")).hasContent("a 0 2");
     }
 
     @Test
     void aResumedJobRollsBackAndIsResumedInTurn() throws Exception {
-        assertThat(run("""
-                train b; crash b
-                job b2 'resumeFrom: b@1' "$publish"'cat ${SURESTATE_CHECKPOINT:-/dev/null/}/state 2>/dev/null || echo afresh; save 5'
-                logs b2
-                job b3 'resumeFrom: b2' 'cat $SURESTATE_CHECKPOINT/state'; logs b3
-                job held 'resumeFrom: b2@1' true --hold; bob ssctl job cancel held >/dev/null; bob ssctl job wait held >/dev/null 2>&1 || true
-                rm -r "$dir"
-                job b4 'resumeFrom: held' 'cat $SURESTATE_CHECKPOINT/state'; logs b4
-                for step in 1 0; do bob ssctl job requeue b2 --finished --from-step $step >/dev/null; logs b2; done
-                job gone 'resumeFrom: b' true; logs gone >/dev/null || true
-                bob ssctl get job gone | grep -o 'checkpoint step 2 of job .* was deleted' | sed 's/job .* was/job was/' | uniq
-                """))
-                .containsExactly("b 0 1", "b2 0 5", "b 0 1", "b 0 1", "afresh", "checkpoint step 2 of job was deleted");
+        Path first = crash("b", train("b", 1));
+        assertThat(run("b2", "resumeFrom: b@1", SAVE + SHOW + " 2>/dev/null || echo afresh; save 5"))
+                .containsExactly("b 0 1");
+        assertThat(run("b3", "resumeFrom: b2", SHOW)).containsExactly("b2 0 5");
+        shell("rm -r " + first);
+
+        bob.succeed(job("never-ran", "resumeFrom: b2@1\nheld: true", SHOW));
+        bob.succeed("job cancel never-ran");
+        assertThat(run("b4", "resumeFrom: never-ran", SHOW)).containsExactly("b 0 1");
+        bob.succeed("job requeue b2 --finished --from-step 1");
+        assertThat(log(bob, "b2")).containsExactly("b 0 1");
+        bob.succeed("job requeue b2 --finished --from-step 0");
+        assertThat(log(bob, "b2")).containsExactly("afresh");
+        run("gone", "resumeFrom: b", "true");
+        assertThat(bob.succeed("get job gone"))
+                .contains("FAILED", "step 2 of job " + first.getFileName() + " was deleted");
     }
 
     @Test
-    void elasticGangsArraysAndContainersResume() throws Exception {
-        assertThat(run("""
-                train c 'count: 3'; crash c
-                job smaller 'count: 2\\nminCount: 1\\nresumeFrom: c' 'cat $SURESTATE_CHECKPOINT_DIR/../*/2/state'; logs smaller | xargs
-                job sweep 'count: 3\\nresumeFrom: c@1\\narray: {indices: 1-2}' 'cat $SURESTATE_CHECKPOINT/state'; logs sweep_2 | xargs
-                job boxed "count: 3\\nresumeFrom: c\\nimage: $PWD/image" "cat \\$SURESTATE_CHECKPOINT/state; rm $dir/main/0/2/state 2>/dev/null || echo read-only"; logs boxed | xargs
-                """)).containsExactly("c 0 2 c 1 2 c 2 2 c 0 2 c 1 2 c 2 2", "c 0 1 c 1 1 c 2 1", "c 0 2 read-only c 1 2 read-only c 2 2 read-only");
+    void elasticGangsArraysAndContainersResume() throws IOException {
+        Path earlier = crash("c", train("c", 3));
+        assertThat(run(
+                        "smaller",
+                        "count: 2\nminCount: 1\nresumeFrom: c",
+                        "echo $(cat $SURESTATE_CHECKPOINT_DIR/../*/2/state)"))
+                .containsExactly("c 0 2 c 1 2 c 2 2", "c 0 2 c 1 2 c 2 2");
+        bob.succeed(job("sweep", "count: 3\nresumeFrom: c@1\narray: {indices: 1-2}", SHOW) + " --wait");
+        assertThat(log(bob, "sweep_2")).containsExactly("c 0 1", "c 1 1", "c 2 1");
+        assertThat(run(
+                        "boxed",
+                        "count: 3\nresumeFrom: c\nimage: ROOT/image",
+                        SHOW + "; rm " + earlier + "/main/$SURESTATE_INDEX/2/state 2>&1 | grep -o Read-only"))
+                .containsExactly("Read-only", "Read-only", "Read-only", "c 0 2", "c 1 2", "c 2 2");
     }
 
     @Test
     void jobsAndServicesReadAStepOfARunningJob() throws Exception {
-        assertThat(run("""
-                train d 'count: 2'
-                job one "image: $PWD/image" 'cat $SURESTATE_DATA_M/state' --checkpoint-input m=d@1; logs one
-                job all 'dataSets: [{name: m, checkpoint: d, allTasks: true}]' 'cat $SURESTATE_DATA_M/main/*/state'; logs all
-                cat >service.yaml <<'END'
+        Path running = train("d", 2);
+        bob.succeed(job("one", "image: ROOT/image", "cat $SURESTATE_DATA_M/state") + " --checkpoint-input m=d@1");
+        assertThat(log(bob, "one")).containsExactly("d 0 1");
+        assertThat(run(
+                        "all",
+                        "dataSets: [{name: m, checkpoint: d, allTasks: true}]",
+                        "cat $SURESTATE_DATA_M/main/*/state"))
+                .containsExactly("d 0 2", "d 1 2");
+        String apply = "apply -f " + Files.writeString(root.resolve("service.yaml"), """
                 service:
                   name: serve
                   readiness: {path: /state, period: 1s}
@@ -122,37 +114,37 @@ class EarlierCheckpointsTest {
                     resources: {cpu: 10m, memory: 64Mi}
                     dataSets: [{name: m, checkpoint: d}]
                     command: exec busybox httpd -f -p $SURESTATE_PORT_HTTP -h $SURESTATE_DATA_M
-                END
-                ready() { until [ "$(bob ssctl get service serve -o json | grep -c '"state": *"READY"')" = $1 ]; do sleep 0.2; done; echo $1 ready; }
-                bob ssctl apply -f service.yaml >/dev/null; ready 1
-                bob ssctl apply -f service.yaml | grep -o unchanged
-                crash d; rm -r "$dir"
-                bob ssctl service scale serve --replicas 2 >/dev/null; ready 2
-                bob ssctl delete service serve >/dev/null
-                """)).containsExactly("d 0 1", "d 0 2", "d 1 2", "1 ready", "unchanged", "2 ready");
+                """);
+        bob.succeed(apply);
+        awaitOutput("get service serve -o json", "\"READY\"");
+        assertThat(bob.succeed(apply)).contains("unchanged");
+
+        shell("rm -r " + crash("d", running));
+        bob.succeed("service scale serve --replicas 2");
+
+        awaitOutput("get service serve -o json", "(?s)\"READY\".*\"READY\"");
+        bob.succeed("delete service serve");
     }
 
     @Test
-    void whatCannotBeResumedIsRefused() throws Exception {
-        assertThat(run("""
-                train e; crash e
-                refused() { { "$@" 2>&1 || true; } | sed -n 's/.*(expected: \\([^,;)]*\\).*/\\1/p'; }
-                refused ssctl job run --resume-from e -- true
-                refused admin ssctl job run --tenant research --checkpoint-input m=e -- true
-                refused job x 'resumeFrom: e@3' true
-                refused job x 'resumeFrom: e@0' true
-                refused job x 'resumeFrom: e\\ncount: 2' true
-                refused job x 'dataSets: [{name: m, checkpoint: e, path: /x}]' true
-                job plain '' true; logs plain
-                refused job x 'resumeFrom: plain' true
-                """))
-                .containsExactly(
-                        "a job of your own",
-                        "a job of your own",
-                        "a committed step that is kept: 1",
-                        "JOB or JOB@STEP",
-                        "the groups of the job in resumeFrom: main with 1 task",
-                        "only one of them",
-                        "a job with a committed checkpoint");
+    void whatCannotBeResumedIsRefused() throws IOException {
+        crash("e", train("e", 1));
+        run("plain", "", "true");
+        InProcessSsctl admin = site.orElseThrow().ssctl(root, "CN=boss,O=admin");
+        assertThat(alice.run("job run --resume-from e -- true").err()).contains("a job of your own");
+        assertThat(admin.run("job run --tenant research --checkpoint-input m=e -- true")
+                        .err())
+                .contains("a job of your own");
+        for (Map.Entry<String, String> refused : Map.of(
+                        "resumeFrom: e@3", "a committed step that is kept: 1, 2",
+                        "resumeFrom: e@0", "JOB or JOB@STEP",
+                        "resumeFrom: absent", "NOT_FOUND",
+                        "resumeFrom: plain", "a job with a committed checkpoint",
+                        "resumeFrom: e\ncount: 2", "main with 1 task",
+                        "resumeFrom: e\nregions: [any]", "stays in its region",
+                        "dataSets: [{name: m, checkpoint: e, path: /x}]", "only one of them")
+                .entrySet()) {
+            assertThat(bob.run(job("x", refused.getKey(), "true")).err()).contains(refused.getValue());
+        }
     }
 }

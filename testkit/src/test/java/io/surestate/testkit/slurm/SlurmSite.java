@@ -7,6 +7,7 @@ import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestHosts;
 import io.surestate.testkit.cluster.TestPki;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A secured cluster of one server and nodes with two cores, for shell sessions that have Slurm's commands on their PATH. Jobs run
@@ -142,6 +144,18 @@ final class SlurmSite implements AutoCloseable {
                 commands, "cd '%s'; bash -e session >printed || { cat printed *.out; false; }".formatted(directory));
         assertThat(result.exitCode()).as(result.output()).isZero();
         return Files.readAllLines(directory.resolve("printed"));
+    }
+
+    /** Returns ssctl in this JVM, as the person with this certificate subject. */
+    InProcessSsctl ssctl(Path home, String subject) {
+        TlsFiles files = layout.pki().issue(subject, TestPki.valid());
+        return new InProcessSsctl(
+                home,
+                Map.of(
+                        "SSCTL_SERVER", layout.endpoint(0).toString(),
+                        "SSCTL_CA", files.ca().toString(),
+                        "SSCTL_CERT", files.cert().toString(),
+                        "SSCTL_KEY", files.key().toString()));
     }
 
     private String credentials(String subject) {

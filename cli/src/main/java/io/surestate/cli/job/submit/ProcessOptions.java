@@ -69,6 +69,20 @@ final class ProcessOptions {
                     "Give the tasks a read-only copy of a committed checkpoint of a job of yours, in $SURESTATE_DATA_NAME; may be repeated.")
     private List<String> checkpoints = List.of();
 
+    @Option(
+            names = "--setup",
+            paramLabel = "SCRIPT",
+            description =
+                    "Shell command that installs into $SURESTATE_SETUP_DIR. Each node runs it once, and keeps the result for later jobs.")
+    private Optional<String> setup = Optional.empty();
+
+    @Option(
+            names = "--setup-file",
+            paramLabel = "FILE",
+            description =
+                    "A file in the upload or on the node, such as a lock file, whose change runs --setup again; may be repeated.")
+    private List<String> setupFiles = List.of();
+
     /** Lists the values of {@code --output} that are not files. */
     static final class Formats implements Iterable<String> {
         @Override
@@ -106,6 +120,8 @@ final class ProcessOptions {
             }
             group.addDataSetsBuilder().setName(parts[0]).setCheckpoint(parts[1]);
         }
+        setup.ifPresent(command -> group.getSetupBuilder().setCommand(command));
+        setupFiles.forEach(file -> group.getSetupBuilder().addFiles(file));
         secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.

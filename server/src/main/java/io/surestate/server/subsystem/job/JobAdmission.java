@@ -99,6 +99,7 @@ public final class JobAdmission {
         ChannelAdmission.admit(spec);
         spec.getGroupsBuilderList().forEach(StagingAdmission::admit);
         spec.getGroupsBuilderList().forEach(DataSetAdmission::admit);
+        spec.getGroupsBuilderList().forEach(SetupAdmission::check);
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }

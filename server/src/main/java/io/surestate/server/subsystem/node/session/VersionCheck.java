@@ -54,6 +54,7 @@ final class VersionCheck {
     /** Fails a task that an agent of the last release would start without what it needs. */
     static DesiredTask forStart(Node node, DesiredTask task) {
         boolean needsNewAgent = task.hasResumeSource()
+                || task.getGroup().hasSetup()
                 || task.getGroup().getDataSetsList().stream().anyMatch(DataSet::hasSource);
         return needsNewAgent && node.getStatus().getAgentVersion().startsWith("0.8.")
                 ? task.toBuilder()

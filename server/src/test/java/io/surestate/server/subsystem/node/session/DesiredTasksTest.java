@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.surestate.api.v1.CheckpointSignal;
+import io.surestate.api.v1.CheckpointSource;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.GangNode;
@@ -30,6 +31,29 @@ class DesiredTasksTest {
                         .getTasksList())
                 .extracting(DesiredTask::getGraceMillis, DesiredTask::getGraceExplicit)
                 .containsExactly(tuple(5_000L, false), tuple(30_000L, false), tuple(2_000L, true));
+    }
+
+    @Test
+    void anAgentOfTheLastReleaseStartsNoTaskWithoutItsSetUpOrCheckpoint() {
+        BatchCluster old = new BatchCluster().node("old", 8, "0.8.0").startingNoTasks();
+        CheckpointSource source = CheckpointSource.newBuilder().setStep(2).build();
+        old.submit("plain", spec -> {});
+        old.submit("setup", spec -> spec.getGroupsBuilder(0).getSetupBuilder().setCommand("true"));
+        old.submit(
+                "resumed",
+                spec -> spec.setResumeSource(source).getCheckpointBuilder().setIntervalMillis(60_000));
+        old.submit(
+                "reads",
+                spec -> spec.getGroupsBuilder(0)
+                        .addDataSetsBuilder()
+                        .setName("m")
+                        .setCheckpoint("a")
+                        .setSource(source));
+
+        assertThat(DesiredTasks.of(new GangRanks(old.server.state()), "old", StartData.NONE)
+                        .getTasksList())
+                .extracting(task -> task.getStartError().contains("too old"))
+                .containsExactly(false, true, true, true);
     }
 
     @Test
