@@ -18,8 +18,8 @@ groups:
           n=$((n + 1))
           echo "$n"
           if [ $((n % 4)) -eq 0 ]; then
-            echo "$n" >"$SURESTATE_CHECKPOINT_DIR/.new-$SURESTATE_ATTEMPT"
-            mv "$SURESTATE_CHECKPOINT_DIR/.new-$SURESTATE_ATTEMPT" "$SURESTATE_CHECKPOINT_DIR/$n"
+            echo "$n" >"$SURESTATE_CHECKPOINT_DIR/new-$SURESTATE_ATTEMPT"
+            mv "$SURESTATE_CHECKPOINT_DIR/new-$SURESTATE_ATTEMPT" "$SURESTATE_CHECKPOINT_DIR/$n"
           fi
         done
     env: {TARGET: "20"}

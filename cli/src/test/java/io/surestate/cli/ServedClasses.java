@@ -41,7 +41,8 @@ final class ServedClasses {
     private static final Pattern BEHIND_THE_CALLER = Pattern.compile("io\\.surestate\\.("
             + String.join(
                     "|",
-                    "cli.job.submit.UploadOption",
+                    "cli.job.submit.InteractiveRun",
+                    "cli.upload.Uploads",
                     "command.Caller",
                     "command.connect.LocalCredentials",
                     "command.connect.RegionConnection",

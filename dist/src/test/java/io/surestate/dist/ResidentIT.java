@@ -105,6 +105,7 @@ class ResidentIT {
             delimiter = ';',
             value = {
                 "printf '#!/bin/sh' | sbatch --hold; Submitted batch job",
+                "mkdir -p up && echo edited >up/code && ssctl job run --upload up --follow -- cat code; edited",
                 "echo absent >hosts && sinfo -n ./hosts -o %n; HOSTNAMES",
                 "echo 'server: \"127.0.0.1:x\"' >own.yaml && SSCTL_SERVER= SSCTL_CONFIG=own.yaml squeue; own.yaml: server",
                 "mkdir -p h/.config/surestate && echo 'sever: a' >h/.config/surestate/config.yaml && HOME=$PWD/h SSCTL_SERVER= squeue; sever",
@@ -121,7 +122,7 @@ class ResidentIT {
             value = {
                 "sbatch --hold <(echo '#!/bin/sh'); Submitted batch job",
                 "echo near >input && srun --input input cat; near",
-                "mkdir -p up && printf '#!/bin/sh\\necho again' | ssctl job submit -f - --upload up --dry-run; echo again"
+                "mkdir -p many && (cd many && seq 10000 | xargs touch) && printf '#!/bin/sh\\necho again' | ssctl job submit -f - --upload many --dry-run; echo again"
             })
     void whatOnlyTheCallerCanReadIsReadByItsOwnJvm(String command, String expected) {
         long before = jvms();

@@ -52,7 +52,7 @@ public final class ResourceApply extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        List<FileResource> given = ResourceFiles.withKeys(files, context.in(), session.tenant());
+        List<FileResource> given = ResourceFiles.withKeys(files, context, session, false);
         // A request with a given id must stay the same when it is repeated.
         boolean guarded = mutation.requestId().isEmpty();
         Supplier<Integer> attempt = () -> apply(session, new ResourceMerge(session, given, replace, guarded));

@@ -24,8 +24,8 @@ public final class ResourceDiffs {
 
     /** Also prints which stored values would be kept. */
     public static List<ResourceDiff> of(List<String> files, CliContext context, Session session, boolean replace) {
-        ResourceMerge merge = new ResourceMerge(
-                session, ResourceFiles.withKeys(files, context.in(), session.tenant()), replace, false);
+        ResourceMerge merge =
+                new ResourceMerge(session, ResourceFiles.withKeys(files, context, session, true), replace, false);
         merge.printNotes(context);
         return of(merge.resources(), session);
     }

@@ -4,14 +4,21 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.ResourceManifest;
+import io.surestate.api.v1.Service;
+import io.surestate.cli.upload.Uploads;
 import io.surestate.command.Caller;
+import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.command.connect.Session;
 import io.surestate.command.input.ManifestDirectory;
 import io.surestate.command.input.ManifestFiles;
+import io.surestate.command.input.Submitter;
 import io.surestate.manifest.dialect.GivenKeys;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
+import io.surestate.manifest.kubernetes.KubernetesImport;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Reads the objects of the files and directories that {@code -f} names. */
@@ -30,14 +38,27 @@ public final class ResourceFiles {
 
     /** Returns the objects without any patch of the settings. A service that names no tenant gets {@code tenant}, which may be empty. */
     public static List<ConfigResource> read(List<String> names, InputStream in, String tenant) {
-        return withKeys(names, in, tenant).stream()
+        return withKeys(names, in, tenant, (file, service) -> service).stream()
                 .filter(one -> !one.isPatch())
                 .map(FileResource::resource)
                 .toList();
     }
 
-    /** Returns all objects, each with the keys that its file sets. */
-    static List<FileResource> withKeys(List<String> names, InputStream in, String tenant) {
+    /** Returns all objects, each with the keys that its file sets. Unless it only checks, it sends the directories that services name. */
+    static List<FileResource> withKeys(List<String> names, CliContext context, Session session, boolean checkOnly) {
+        Uploads uploads = new Uploads(session, Submitter.of(context, "ssctl"), true, List.of());
+        return withKeys(names, context.in(), session.tenant(), (file, service) -> {
+            JobSpec template = Uploads.besideFile(service.getTemplate(), file, context.caller());
+            return Uploads.namesDirectory(template)
+                    ? service.toBuilder()
+                            .setTemplate(uploads.resolve(template, service.getTenant(), checkOnly))
+                            .build()
+                    : service;
+        });
+    }
+
+    private static List<FileResource> withKeys(
+            List<String> names, InputStream in, String tenant, BiFunction<String, Service, Service> completion) {
         Map<String, String> sources = new HashMap<>();
         List<FileResource> all = new ArrayList<>();
         for (String file : names.stream().flatMap(ResourceFiles::files).toList()) {
@@ -51,6 +72,11 @@ public final class ResourceFiles {
                     throw CliException.usage(file + ": " + Names.shown(ConfigResources.path(resource)) + " is "
                             + (earlier.equals(file) ? "there twice" : "also in " + earlier)
                             + " (expected: each object once)");
+                }
+                if (resource.hasService()) {
+                    resource = resource.toBuilder()
+                            .setService(completion.apply(file, resource.getService()))
+                            .build();
                 }
                 all.add(new FileResource(resource, given.keys(), given.isPatch()));
             }
@@ -83,8 +109,7 @@ public final class ResourceFiles {
 
     private static List<FileResource> parse(String source, String text) {
         List<FileResource> resources = new ArrayList<>();
-        for (ManifestReader.Document document :
-                new ManifestReader().readDocuments(source, text, ResourceManifest.getDefaultInstance())) {
+        for (ManifestReader.Document document : documents(source, text)) {
             ResourceManifest manifest = (ResourceManifest) document.message();
             if (manifest.getResource().getSerializedSize() > 0) {
                 resources.add(whole(manifest.getResource(), document.keys()));
@@ -108,6 +133,27 @@ public final class ResourceFiles {
                     + String.join(", ", ConfigResources.kinds()) + ")");
         }
         return resources;
+    }
+
+    private static List<ManifestReader.Document> documents(String source, String text) {
+        try {
+            return new ManifestReader().readDocuments(source, text, ResourceManifest.getDefaultInstance());
+        } catch (ManifestException refused) {
+            throw isJob(source, text)
+                    ? new ManifestException(source + ": a job (expected: objects such as a service or a tenant;"
+                            + " submit a job with ssctl job submit -f FILE)")
+                    : refused;
+        }
+    }
+
+    private static boolean isJob(String source, String text) {
+        try {
+            return KubernetesImport.recognizes(text)
+                    ? text.matches("(?s).*\\bkind\\W+Job\\b.*")
+                    : new ManifestReader().readJob(source, text).getSpec().getGroupsCount() > 0;
+        } catch (ManifestException noJob) {
+            return false;
+        }
     }
 
     private static FileResource whole(ConfigResource resource, GivenKeys keys) {

@@ -6,14 +6,12 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
-import io.surestate.command.input.Values;
 import io.surestate.command.output.Ages;
 import io.surestate.command.output.OutputFormat;
 import io.surestate.command.output.Printer;
 import io.surestate.command.output.Resource;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +26,7 @@ import picocli.CommandLine.Option;
             "  ssctl usage --month last --by tenant,model --subtenants",
             "  ssctl usage --start 2027-01-01 --by month,user",
             "  ssctl usage --since 7d --by job -o csv > week.csv",
+            "  ssctl usage --since 7d --by label:sweep",
             "  ssctl usage --losses --since 7d"
         })
 public final class Usage extends ClusterCommand {
@@ -39,17 +38,6 @@ public final class Usage extends ClusterCommand {
         YAML
     }
 
-    /** The values of {@code --by}. */
-    enum Rows {
-        TENANT,
-        USER,
-        CLASS,
-        MODEL,
-        MONTH,
-        JOB,
-        NODE
-    }
-
     @Mixin
     private final PeriodOptions periodOptions = new PeriodOptions();
 
@@ -58,8 +46,8 @@ public final class Usage extends ClusterCommand {
             split = ",",
             paramLabel = "KEY",
             description =
-                    "Print one row for each job, or for each combination of tenant, user, class, model and month. Default: tenant. With --losses: job or node, for each cause.")
-    private List<Rows> by = List.of();
+                    "Print one row for each job, or for each combination of tenant, user, class, model and month, or of tenant, user, service and label:KEY. Default: tenant. With --losses: job or node, for each cause.")
+    private List<String> by = List.of();
 
     @Option(names = "--subtenants", description = "Count the usage of a tenant also for each of its ancestors.")
     private boolean subtenants;
@@ -93,24 +81,23 @@ public final class Usage extends ClusterCommand {
     protected int execute(Session session) {
         PeriodOptions.Period period = periodOptions.resolve(
                 Ages.of(session.status()).nowMillis(), context.caller().zone());
-        List<Rows> keys = by.stream().distinct().toList();
-        String given =
-                keys.stream().map(key -> key.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(","));
-        if (subtenants && (losses || keys.contains(Rows.JOB))) {
-            throw CliException.usage("--subtenants: given (expected: not with --losses or --by job)");
+        UsageKeys keys = UsageKeys.of(by);
+        if (subtenants && (losses || keys.needJobs())) {
+            throw CliException.usage("--subtenants: given (expected: not with --losses or --by job, service or label)");
         }
-        if (leases && (losses || keys.contains(Rows.JOB))) {
-            throw CliException.usage("--leases: given (expected: not with --losses or --by job)");
+        if (leases && (losses || keys.needJobs())) {
+            throw CliException.usage("--leases: given (expected: not with --losses or --by job, service or label)");
         }
         if (losses) {
-            return new Losses(context, session, format).show(given, period);
+            return new Losses(context, session, format).show(String.join(",", keys.given()), period);
         }
-        if (keys.contains(Rows.NODE) || (keys.contains(Rows.JOB) && keys.size() > 1)) {
-            throw Values.bad(
-                    "--by", given, "job, or any of tenant, user, class, model and month; node only with --losses");
+        UsageTotals totals = new UsageTotals(keys.columns());
+        if (keys.needLabelsOrServices()
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.USAGE_BY_LABEL) {
+            throw CliException.refused("ILLEGAL_STATE: --by: service or label (expected: a cluster at feature level "
+                    + FeatureLevels.USAGE_BY_LABEL + ")");
         }
-        UsageTotals totals = new UsageTotals(keys.isEmpty() ? List.of(Rows.TENANT) : keys);
-        UsageReader reader = new UsageReader(session, period, totals);
+        UsageReader reader = new UsageReader(session, period, keys, totals);
         if (leases) {
             reader.readLeases(subtenants);
         } else {

@@ -14,6 +14,7 @@ import io.surestate.command.job.UsageSums;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,18 +23,20 @@ import java.util.function.Consumer;
 final class UsageReader {
     private final Session session;
     private final PeriodOptions.Period period;
+    private final UsageKeys keys;
     private final UsageTotals totals;
     private final List<String> notes = new ArrayList<>();
     private boolean incomplete;
 
-    UsageReader(Session session, PeriodOptions.Period period, UsageTotals totals) {
+    UsageReader(Session session, PeriodOptions.Period period, UsageKeys keys, UsageTotals totals) {
+        this.keys = keys;
         this.session = session;
         this.period = period;
         this.totals = totals;
     }
 
     void read(boolean subtenants) {
-        if (totals.by().contains(Usage.Rows.JOB)) {
+        if (keys.needJobs()) {
             readJobs();
         } else {
             readSums(subtenants, false);
@@ -61,7 +64,9 @@ final class UsageReader {
                 .setTimeZone(PosixZone.portableName(period.zone(), Instant.ofEpochMilli(period.endMillis())))
                 .setSubtenants(subtenants)
                 .setLeases(leases);
-        totals.by().forEach(key -> request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.name())));
+        keys.columns()
+                .forEach(key ->
+                        request.addBy(UsageDimension.valueOf("USAGE_DIMENSION_" + key.toUpperCase(Locale.ROOT))));
         ListUsageSumsResponse sums = UsageSums.read(session, request);
         sums.getSumsList().forEach(totals::add);
         if (sums.getHasPeers() && !leases) {
@@ -86,7 +91,8 @@ final class UsageReader {
         ListUsageRequest.Builder request = ListUsageRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setStartMillis(period.startMillis())
-                .setEndMillis(period.endMillis());
+                .setEndMillis(period.endMillis())
+                .addAllLabels(keys.labels());
         Map<String, List<String>> elsewhere = new TreeMap<>();
         for (ListUsageResponse reply : session.pages(
                 AccountingGrpc.getListUsageMethod(),

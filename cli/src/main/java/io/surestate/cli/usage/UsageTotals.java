@@ -2,6 +2,7 @@ package io.surestate.cli.usage;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.JobUsage;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.UsageAmounts;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.api.v1.UsageSum;
@@ -34,22 +35,12 @@ final class UsageTotals {
 
     private record Figure(String heading, String key, ToDoubleFunction<JobUsage> value) {}
 
-    private final List<Usage.Rows> by;
+    private final List<String> keys;
     private final Map<List<String>, double[]> sums = new LinkedHashMap<>();
     private List<Figure> figures = FIGURES;
 
-    UsageTotals(List<Usage.Rows> by) {
-        this.by = by;
-    }
-
-    List<Usage.Rows> by() {
-        return by;
-    }
-
-    private List<String> keys() {
-        return by.contains(Usage.Rows.JOB)
-                ? List.of("job", "tenant", "user", "uid")
-                : by.stream().map(key -> key.name().toLowerCase(Locale.ROOT)).toList();
+    UsageTotals(List<String> keys) {
+        this.keys = keys;
     }
 
     void add(JobUsage job) {
@@ -58,14 +49,23 @@ final class UsageTotals {
             figures = FIGURES.subList(0, FIGURES.size() - 1);
         }
         String user = job.getOwner().isEmpty() ? job.getPrincipal() : job.getOwner();
-        add(
-                by.contains(Usage.Rows.JOB)
-                        ? List.of(job.getName(), job.getTenant(), user, job.getUid())
-                        : names(UsageKey.newBuilder()
-                                .setTenant(job.getTenant())
-                                .setUser(user)
-                                .build()),
-                job);
+        add(keys.stream().map(key -> name(job, user, key)).toList(), job);
+    }
+
+    private static String name(JobUsage job, String user, String key) {
+        return switch (key) {
+            case "job" -> job.getName();
+            case "uid" -> job.getUid();
+            case "tenant" -> job.getTenant();
+            case "user" -> user;
+            case "service" -> job.getService();
+            default ->
+                job.getLabelsList().stream()
+                        .filter(label -> key.equals(UsageKeys.LABEL + label.getKey()))
+                        .map(Label::getValue)
+                        .findFirst()
+                        .orElse("");
+        };
     }
 
     void add(UsageSum sum) {
@@ -84,14 +84,14 @@ final class UsageTotals {
     }
 
     private List<String> names(UsageKey key) {
-        return by.stream()
+        return keys.stream()
                 .map(column -> switch (column) {
-                    case TENANT -> key.getTenant();
-                    case USER -> key.getUser();
-                    case CLASS -> key.getJobClass();
-                    case MODEL -> key.getModel();
-                    case MONTH -> key.getMonth();
-                    case JOB, NODE -> throw new IllegalStateException("no sums by " + column);
+                    case "tenant" -> key.getTenant();
+                    case "user" -> key.getUser();
+                    case "class" -> key.getJobClass();
+                    case "model" -> key.getModel();
+                    case "month" -> key.getMonth();
+                    default -> throw new IllegalStateException("no sums by " + column);
                 })
                 .toList();
     }
@@ -102,7 +102,7 @@ final class UsageTotals {
     }
 
     private Stream<Map.Entry<List<String>, double[]>> rows() {
-        int month = by.indexOf(Usage.Rows.MONTH);
+        int month = keys.indexOf("month");
         return sums.entrySet().stream()
                 .sorted(Comparator.<Map.Entry<List<String>, double[]>, String>comparing(
                                 row -> month < 0 ? "" : row.getKey().get(month))
@@ -116,7 +116,7 @@ final class UsageTotals {
 
     String table() {
         Table table = new Table(Stream.concat(
-                        keys().stream().map(key -> key.toUpperCase(Locale.ROOT)),
+                        keys.stream().map(key -> key.toUpperCase(Locale.ROOT)),
                         figures.stream().map(Figure::heading))
                 .toArray(String[]::new));
         rows().forEach(row -> table.row(Stream.concat(
@@ -129,7 +129,7 @@ final class UsageTotals {
     String csv(boolean allColumns) {
         int columns = allColumns ? figures.size() : FIGURES.size() - 1;
         StringBuilder text = new StringBuilder(
-                line(keys().stream(), figures.stream().limit(columns).map(Figure::key)));
+                line(keys.stream(), figures.stream().limit(columns).map(Figure::key)));
         rows().forEach(row -> text.append(
                 line(csvNames(row.getKey()), numbers(row.getValue(), "%.6f").limit(columns))));
         return text.toString();
@@ -137,7 +137,7 @@ final class UsageTotals {
 
     /** A month is no user's text, and so needs no protection. */
     private Stream<String> csvNames(List<String> names) {
-        int month = by.indexOf(Usage.Rows.MONTH);
+        int month = keys.indexOf("month");
         return IntStream.range(0, names.size()).mapToObj(i -> i == month ? names.get(i) : Csv.text(names.get(i)));
     }
 
@@ -149,8 +149,8 @@ final class UsageTotals {
         out.writeArrayFieldStart("usage");
         for (Map.Entry<List<String>, double[]> row : rows().toList()) {
             out.writeStartObject();
-            for (int i = 0; i < keys().size(); i++) {
-                out.writeStringField(keys().get(i), row.getKey().get(i));
+            for (int i = 0; i < keys.size(); i++) {
+                out.writeStringField(keys.get(i), row.getKey().get(i));
             }
             for (int i = 0; i < figures.size(); i++) {
                 out.writeNumberField(figures.get(i).key(), row.getValue()[i]);

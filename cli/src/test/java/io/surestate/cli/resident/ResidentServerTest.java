@@ -121,7 +121,8 @@ class ResidentServerTest {
     @CsvSource({
         "dev, '', ''",
         "job cancel --force x, '', ''",
-        "job run --upload . true, '', ''",
+        "job run --upload . true, '', user",
+        "job run -it sh, '', ''",
         "slurm squeue, |TZ|AAA3BBB, ''",
         "slurm srun true, '', user",
         "slurm sbatch --wait --wrap true, '', user",

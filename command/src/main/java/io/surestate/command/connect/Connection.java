@@ -5,6 +5,7 @@ import io.surestate.api.Tokens;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.client.discovery.ServerAddresses;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Durations;
@@ -215,6 +216,16 @@ public final class Connection {
             HostLogin login = host.get();
             return session(
                     login.servers(), limit, Credentials.tls(login.trusted()).withToken(login.token()), () -> {});
+        }
+        Optional<CredentialSetting.Source> ofJob =
+                plaintext || !used.equals(CredentialSetting.Source.NONE) || !server.isEmpty()
+                        ? Optional.empty()
+                        : JobIdentity.of(context.caller(), context.environment())
+                                .filter(_ -> NodeServers.include(
+                                        servers, files.variable(ServerAddresses.FILE_VARIABLE), context.caller()))
+                                .map(JobIdentity::source);
+        if (ofJob.isPresent()) {
+            return session(servers, limit, reader.load(ofJob.get(), reader.certificates(ofJob.get())), () -> {});
         }
         if (!used.token().isEmpty() && !hasExplicitIdentity()) {
             reader.warnIfExposed(files.file(), context.caller().status(files.file()));

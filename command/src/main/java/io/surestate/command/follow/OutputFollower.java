@@ -34,6 +34,7 @@ public final class OutputFollower {
     private final String owner;
 
     private final Role role;
+    private OutputView view = OutputView.PLAIN;
     private boolean whole = true;
 
     /** Says how the reader is related to the job. */
@@ -61,6 +62,11 @@ public final class OutputFollower {
     /** Returns a follower for a job that this command has submitted with {@code attach}. */
     public static OutputFollower ofSubmitter(CliContext context, Session session) {
         return new OutputFollower(context, session, "", Role.SUBMITTER);
+    }
+
+    public OutputFollower showing(OutputView wanted) {
+        view = wanted;
+        return this;
     }
 
     /** Returns the exit code of a command that would otherwise end with this one. Output with a gap is no success. */
@@ -98,7 +104,8 @@ public final class OutputFollower {
             TaskOutput output = new TaskOutput(
                     context,
                     session,
-                    new TaskOutput.Source(choice, task, attempt(choice, task), false, prefix(task, tasks.size())));
+                    new TaskOutput.Source(
+                            choice, task, attempt(choice, task), false, prefix(task, tasks.size()), view));
             try {
                 output.copy();
                 whole &= output.isWhole();
@@ -189,6 +196,8 @@ public final class OutputFollower {
             // A queued element of an array has no tasks yet.
             List<Task> tasks = reply.getTasksCount() == 0 ? List.of() : chosen(choice, reply);
             List<TaskOutput> outputs = new ArrayList<>();
+            // What starts later is new, and so is shown whole.
+            OutputView shown = next.isEmpty() ? view : view.withoutTail();
             for (Task task : tasks) {
                 String label = task.getGroup() + "/" + task.getIndex();
                 int attempt = next.computeIfAbsent(label, _ -> attempt(choice, task));
@@ -198,7 +207,7 @@ public final class OutputFollower {
                     outputs.add(new TaskOutput(
                             context,
                             session,
-                            new TaskOutput.Source(choice, task, attempt, true, prefix(task, tasks.size()))));
+                            new TaskOutput.Source(choice, task, attempt, true, prefix(task, tasks.size()), shown)));
                     next.put(label, attempt + 1);
                 }
             }

@@ -46,7 +46,7 @@ final class TaskOutput {
      * @param follow says whether to stream until the attempt ends
      * @param prefix is shown in brackets before each line, unless it is empty
      */
-    record Source(TaskSelector choice, Task task, int attempt, boolean follow, String prefix) {
+    record Source(TaskSelector choice, Task task, int attempt, boolean follow, String prefix, OutputView view) {
         String label() {
             return task.getGroup() + "/" + task.getIndex();
         }
@@ -61,8 +61,9 @@ final class TaskOutput {
         this.session = session;
         this.wanted = wanted;
         String prefix = wanted.prefix().isEmpty() ? "" : "[" + wanted.prefix() + "] ";
-        this.primary = new Cursor(wanted.choice().sources().get(0), new LineSink(context.out(), prefix));
-        this.stderr = new Cursor(OutputSource.OUTPUT_SOURCE_STDERR, new LineSink(context.err(), prefix));
+        boolean timestamps = wanted.view().timestamps();
+        this.primary = new Cursor(wanted.choice().sources().get(0), new LineSink(context.out(), prefix, timestamps));
+        this.stderr = new Cursor(OutputSource.OUTPUT_SOURCE_STDERR, new LineSink(context.err(), prefix, timestamps));
     }
 
     void copy() {
@@ -163,6 +164,10 @@ final class TaskOutput {
     }
 
     private void readStream() throws TimeoutException {
+        primary.place();
+        if (wanted.both()) {
+            stderr.place();
+        }
         Optional<Runnable> explanation =
                 wanted.follow() ? Optional.empty() : Optional.of(() -> note("waiting for its node to answer"));
         try (AnswerStream<ReadOutputResponse> answers = session.stream(JobsGrpc.getReadOutputMethod(), request())) {
@@ -199,6 +204,7 @@ final class TaskOutput {
                 .setInterleave(wanted.both())
                 .setStderrOffset(stderr.offset)
                 .setFollow(wanted.follow())
+                .setTimestamps(wanted.view().timestamps())
                 .build();
     }
 
@@ -211,14 +217,30 @@ final class TaskOutput {
         private final OutputSource source;
         private final LineSink sink;
         private long offset;
+        private boolean placed;
+        private boolean written;
 
         Cursor(OutputSource source, LineSink sink) {
             this.source = source;
             this.sink = sink;
         }
 
+        /** Skips to the last lines, once, if only those are wanted. */
+        void place() throws TimeoutException {
+            if (!placed && wanted.view().tail().isPresent()) {
+                ReadOutputRequest alone = request().toBuilder()
+                        .setSource(source)
+                        .clearInterleave()
+                        .clearFollow()
+                        .clearTimestamps()
+                        .build();
+                offset = LastLines.offset(session, alone, wanted.view().tail().getAsInt());
+            }
+            placed = true;
+        }
+
         void write(ReadOutputResponse part) {
-            if (offset == 0 && !part.getFile().isEmpty()) {
+            if (!written && !part.getFile().isEmpty()) {
                 note("its node is gone, so this is its output file " + Names.shown(part.getFile())
                         + ", which may have other attempts and tasks too");
             }
@@ -227,7 +249,8 @@ final class TaskOutput {
                 note(describeGap(part));
             }
             acknowledger.ifPresent(Acknowledger::startPrinting);
-            sink.write(part.getData().toByteArray());
+            sink.write(part.getData().toByteArray(), part.getTimeMillis());
+            written = true;
             offset = Math.max(offset, part.getOffset() + part.getData().size());
             acknowledger.ifPresent(attached -> attached.printed(request()));
         }

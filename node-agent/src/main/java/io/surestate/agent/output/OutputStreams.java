@@ -85,7 +85,9 @@ public final class OutputStreams implements OutputService {
     private void open(OutputRequest request) {
         String name = request.getSource() == OutputSource.OUTPUT_SOURCE_STDERR ? "stderr" : "stdout";
         OutputParts parts = new OutputParts(directories.apply(request.getAllocationId()), name);
-        Stream stream = new Stream(request, reader(request, parts));
+        Stream stream = new Stream(
+                request,
+                request.getTimestamps() ? new TimedOutput(reader(request, parts), parts) : reader(request, parts));
         AgentsGrpc.newStub(leader.get()).sendOutput(stream);
         if (streams.size() >= AgentLimits.withReserve(AgentLimits.OUTPUT_STREAMS_MAX)) {
             stream.refuse("output streams: " + streams.size() + " (expected: fewer than "
@@ -100,10 +102,6 @@ public final class OutputStreams implements OutputService {
             streams.put(request.getStreamId(), stream);
             stream.pump();
         }
-    }
-
-    private interface ChunkReader {
-        Optional<OutputChunk.Builder> next() throws IOException;
     }
 
     private static ChunkReader reader(OutputRequest request, OutputParts parts) {

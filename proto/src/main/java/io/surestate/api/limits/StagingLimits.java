@@ -14,7 +14,7 @@ public interface StagingLimits {
     /** All uploads on one server. */
     long SERVER_BYTES_MAX = 4L << 30;
 
-    /** An upload that no live job names is deleted after this time. */
+    /** An upload that no live job and no service names is deleted after this time. */
     long UNUSED_MILLIS = 600_000;
 
     /** The upload and the inputs of one task, unpacked. */

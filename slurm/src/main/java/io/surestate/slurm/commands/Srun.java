@@ -13,6 +13,7 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.StandardInput;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.exec.InteractiveCommand;
 import io.surestate.command.exec.RemoteCommand;
 import io.surestate.command.follow.OutputFollower;
 import io.surestate.command.input.Submitter;
@@ -280,7 +281,7 @@ final class Srun extends SlurmCommand {
         Job.Builder request = submission.translateContainerTasks(
                 Script.of(options.operands().get(0), "#!/bin/sh\n"),
                 options,
-                options.has(JobOption.PTY) ? InteractiveJob.CONTAINER_COMMAND : options.operands(),
+                options.has(JobOption.PTY) ? InteractiveCommand.CONTAINER_HOLDER : options.operands(),
                 submitter);
         if (context.caller().input() != StandardInput.TERMINAL
                 && JobInput.open(context, options).isPresent()) {

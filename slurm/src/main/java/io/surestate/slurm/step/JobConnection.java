@@ -4,6 +4,7 @@ import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.client.discovery.ServerAddresses;
 import io.surestate.command.connect.Connection;
+import io.surestate.command.connect.JobIdentity;
 import io.surestate.command.connect.NodeServers;
 import io.surestate.command.connect.Session;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Connects to the servers from inside a job. */
 final class JobConnection {
@@ -22,16 +24,13 @@ final class JobConnection {
     /** An authenticated job uses its own token, whatever credentials its account has. */
     static Session open(JobAllocation job, Connection connection) {
         job.caller().requireLocal(job.state());
-        Path ca = Path.of(job.variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
-        Path tokenFile = ca.resolveSibling("job-token");
         String serversFile = job.variable(ServerAddresses.FILE_VARIABLE);
-        // The node's copy of the authorities follows a rotation.
-        Path nodeCa = serversFile.isEmpty() ? ca : Path.of(serversFile).resolveSibling("ca.pem");
-        Credentials credentials =
-                Files.exists(ca) ? Credentials.tls(Files.isReadable(nodeCa) ? nodeCa : ca) : Credentials.plaintext();
-        if (Files.exists(tokenFile)) {
+        Optional<JobIdentity> identity = JobIdentity.of(job.caller(), job.environment());
+        Credentials credentials = identity.map(own -> Credentials.tls(own.ca())).orElseGet(Credentials::plaintext);
+        Optional<Path> tokenFile = identity.flatMap(JobIdentity::token);
+        if (tokenFile.isPresent()) {
             try {
-                String token = Files.readString(tokenFile);
+                String token = Files.readString(tokenFile.get());
                 credentials = credentials.withToken(() -> token);
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(unreadable);

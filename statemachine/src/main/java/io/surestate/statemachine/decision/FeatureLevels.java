@@ -382,6 +382,15 @@ public final class FeatureLevels {
     /** A token can have the role {@code router}. */
     public static final int ROUTERS = 14;
 
+    /** On nodes whose ranges have no port in common, each node gives a gang named ports of its own. */
+    public static final int SEPARATE_PORT_RANGES = 14;
+
+    /** All servers give the usage of a job with its labels and its service. */
+    public static final int USAGE_BY_LABEL = 14;
+
+    /** The template of a service can name an upload, which the servers keep for it. */
+    public static final int SERVICE_UPLOADS = 14;
+
     /** A node with the condition {@code cgroups} takes no placement. */
     public static final int ENFORCED_LIMITS = 14;
 

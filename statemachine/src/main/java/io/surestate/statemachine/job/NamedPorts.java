@@ -19,10 +19,14 @@ import java.util.Optional;
 final class NamedPorts {
     private NamedPorts() {}
 
-    /** For the allocations of a gang that starts: all get the same ports, or none gets any. */
+    /** For the allocations of a gang that starts: all get the same ports, or none gets any, unless their nodes' ranges are separate. */
     static void atStart(StateTransaction txn, Job job, List<Allocation> placed) {
         if (areWanted(txn, job)) {
             List<Allocation> bound = bound(txn.state(), placed);
+            if (txn.hasLevel(FeatureLevels.SEPARATE_PORT_RANGES) && haveSeparateRanges(txn.state(), bound)) {
+                atJoin(txn, job, placed);
+                return;
+            }
             int first = choose(txn.state(), job, bound);
             bound.forEach(allocation -> reserve(txn, job, allocation, first));
         }
@@ -37,6 +41,15 @@ final class NamedPorts {
                 reserve(txn, job, allocation, first);
             }
         }
+    }
+
+    /** Agents on one host have such ranges, and their tasks could not listen on the same numbers. */
+    private static boolean haveSeparateRanges(ClusterState state, List<Allocation> allocations) {
+        List<PortRange> ranges = allocations.stream()
+                .flatMap(allocation -> state.node(allocation.getNode()).flatMap(MasterPorts::range).stream())
+                .toList();
+        return ranges.stream().mapToInt(PortRange::first).max().orElse(0)
+                > ranges.stream().mapToInt(PortRange::last).min().orElse(0);
     }
 
     private static boolean areWanted(StateTransaction txn, Job job) {

@@ -71,8 +71,7 @@ final class ServiceAdmission {
         unsupported("regions", template.getRegionsCount() > 0, "apply the service in each region");
         for (TaskGroup group : template.getGroupsList()) {
             unsupported("minCount", GroupSize.elastic(group), "a replica runs whole, and scaling changes their number");
-            unsupported("upload", !group.getUpload().isEmpty(), "use an image or a shared directory");
-            unsupported("inputs", group.getInputsCount() > 0, "use an image or a shared directory");
+            unsupported("inputs", group.getInputsCount() > 0, "use an upload, an image or a shared directory");
             unsupported(
                     "network",
                     group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,

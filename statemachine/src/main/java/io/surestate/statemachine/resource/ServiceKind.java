@@ -69,6 +69,10 @@ public final class ServiceKind extends ResourceKind<Service> {
 
     @Override
     public int levelOf(Service service) {
+        if (service.getTemplate().getGroupsList().stream()
+                .anyMatch(group -> !group.getUpload().isEmpty())) {
+            return FeatureLevels.SERVICE_UPLOADS;
+        }
         return service.getRollout().getReplaceSplit() ? FeatureLevels.SPLIT_REPLICAS : level();
     }
 

@@ -89,6 +89,18 @@ class NamedPortsTest {
     }
 
     @Test
+    void nodesWithSeparateRangesEachGiveTheirOwnPortsFromLevel14() {
+        nodes("100-103", "200-203");
+        String old = start("old", twoPorts(2, 4_000));
+        assertThat(List.of(ports(old, 0), ports(old, 1))).containsOnly(List.of());
+        cluster.reportAll(old, TaskState.TASK_STATE_FAILED);
+        cluster.run(Commands.raiseLevel(FeatureLevels.SEPARATE_PORT_RANGES));
+        String uid = start("gang", twoPorts(2, 4_000));
+        assertThat(List.of(ports(uid, 0), ports(uid, 1)))
+                .containsExactlyInAnyOrder(List.of(102, 103), List.of(202, 203));
+    }
+
+    @Test
     void tasksThatJoinShareThePortsOfTheirNode() {
         nodes("100-103");
         JobSpec.Builder spec = twoPorts(6, 1_000);

@@ -22,8 +22,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StagingClusterTest {
     private static final String RUN = "job run --cpu 10m --memory 64Mi ";
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     private static Path root;
@@ -186,6 +191,150 @@ class StagingClusterTest {
 
         assertThat(second.out() + second.err()).contains("not a file or link of the upload");
         assertThat(outside).isEmptyDirectory();
+    }
+
+    @Test
+    void aJobFileNamesADirectoryBesideItAndIsFollowed() throws IOException {
+        Path project = project("filed", "ls");
+        Path file = Files.writeString(project.resolve("job.yaml"), """
+                name: filed
+                upload: .
+                labels: {sweep: one}
+                groups:
+                  - {name: a, command: [./run], resources: {cpu: 10m, memory: 32Mi}}
+                  - {name: b, command: [ls], upload: sub, resources: {cpu: 10m, memory: 32Mi}}
+                """);
+        assertThat(alice.run("job submit -f " + file).err()).contains("filed/sub", "a directory");
+        Files.createFile(Files.createDirectory(project.resolve("sub")).resolve("own"));
+
+        assertThat(alice.succeed("job submit --follow --exclude job.yaml -f " + file)
+                        .lines())
+                .containsExactlyInAnyOrder("[a/0] run", "[a/0] sub", "[b/0] own");
+
+        assertThat(alice.run("apply -f " + file).err()).contains("ssctl job submit -f");
+        alice.succeed(RUN + "--name sibling --label sweep=one --wait -- true");
+        assertThat(alice.succeed("usage --by label:sweep,user -o csv").lines())
+                .anyMatch(line -> line.startsWith("label:sweep,user,deviceHoursHeld"))
+                .filteredOn(line -> line.startsWith("\"one\",\"alice\","))
+                .hasSize(1);
+        assertThat(alice.run("usage --by label:sweep,month").err()).contains("--by", "label:KEY");
+    }
+
+    @Test
+    void aServiceKeepsItsUploadsWithoutReplicasAndThroughALeaderChange() throws IOException {
+        Path project = project("served", "echo first; exec python3 -m http.server $SURESTATE_PORT_HTTP");
+        Path file = Files.writeString(root.resolve("service.yaml"), """
+                service:
+                  name: served
+                  stopDelay: 0s
+                  rollout: {stableAfter: 0s}
+                  template: {upload: served, command: [./run], ports: [http], resources: {cpu: 10m, memory: 64Mi}}
+                """);
+        alice.succeed("apply -f " + file);
+        alice.succeed("service rollout served");
+        assertThat(alice.succeed("diff -f " + file)).doesNotContain("upload");
+        Files.writeString(
+                project.resolve("run"), Files.readString(project.resolve("run")).replace("first", "second"));
+        alice.succeed("apply -f " + file);
+        alice.succeed("service rollout served");
+        alice.succeed("service scale served --replicas 0");
+        await().atMost(PATIENCE).until(() -> !alice.succeed("job list").contains("served"));
+        assertThat(as("bob").run("service rollout served --undo").err()).contains("template.upload: sent by alice");
+
+        alice.succeed(RUN + "--wait --upload " + project("unused", "true") + " -- ./run");
+        awaitDeletionOfUnusedUploads();
+        int leader = servers.leader().orElseThrow();
+        servers.stop(leader);
+        try {
+            await().atMost(PATIENCE).until(() -> servers.leader().isPresent());
+            alice.succeed("service scale served --replicas 1");
+            await().atMost(PATIENCE)
+                    .until(() -> alice.run("service logs served").out().contains("second"));
+            alice.succeed("service rollout served --undo");
+            await().atMost(PATIENCE)
+                    .until(() -> alice.run("service logs served").out().contains("first"));
+            assertThat(alice.succeed("usage --by service -o csv")).contains("\n\"served\",\"research\",");
+            alice.succeed("delete service served");
+        } finally {
+            servers.restart(leader);
+        }
+    }
+
+    /** Makes all uploads old, and waits until each server has deleted some of them. */
+    private void awaitDeletionOfUnusedUploads() throws IOException {
+        List<List<Path>> ofServers = new ArrayList<>();
+        for (int server = 0; server < 3; server++) {
+            try (Stream<Path> uploads =
+                    Files.list(layout.config(server).dataDir().resolve("uploads/research"))) {
+                ofServers.add(uploads.toList());
+            }
+            for (Path upload : ofServers.getLast()) {
+                Files.setLastModifiedTime(upload, FileTime.fromMillis(0));
+            }
+        }
+        await().atMost(PATIENCE)
+                .until(() ->
+                        ofServers.stream().allMatch(uploads -> uploads.stream().anyMatch(Files::notExists)));
+    }
+
+    @Test
+    void anInteractiveJobHasTheResultOfItsCommand() throws IOException {
+        String options = "--upload " + project("typed", "read line; echo got $line; tty; exit $line") + " -- ./run";
+
+        InProcessSsctl.Result failed = alice.run(RUN + "--name typed -it " + options, "3\n");
+
+        assertThat(failed.out()).contains("got 3", "/dev/pts/");
+        assertThat(failed.exitCode()).isEqualTo(3);
+        assertThat(alice.succeed("job get typed -o yaml")).contains("FAILED").doesNotContain("attempt: 2");
+        assertThat(alice.run(RUN + "--name piped -i -- cat", "text"))
+                .isEqualTo(new InProcessSsctl.Result(0, "text", ""));
+        alice.succeed("job wait piped");
+        assertThat(alice.run(RUN + "-it --count 2 -- sh").err()).contains("several tasks");
+    }
+
+    @Test
+    void logsBeginAtTheLastLinesAndShowWhenEachWasWritten() throws IOException {
+        Path project = project("timed", """
+                seq 100000; echo early >&2
+                began=$(date +%s); echo $began
+                while [ $(date +%s) -lt $((began + 2)) ]; do sleep .1; done
+                printf %s $(date +%s)
+                """);
+        alice.succeed(RUN + "--name timed --wait --upload " + project + " -- ./run");
+
+        assertThat(alice.succeed("logs timed --tail 50002").lines())
+                .hasSize(50_002)
+                .startsWith("50001");
+        assertThat(alice.succeed("logs timed --tail 0 -f")).isEmpty();
+        InProcessSsctl.Result last = alice.run("logs timed --tail 2 --timestamps");
+        assertThat(last.err()).matches("\\S+Z early\n");
+        List<String[]> lines =
+                last.out().lines().map(line -> line.split(" ", -1)).toList();
+        assertThat(lines)
+                .hasSize(2)
+                .allSatisfy(line -> assertThat(Instant.parse(line[0]).getEpochSecond())
+                        .isGreaterThanOrEqualTo(Long.parseLong(line[1]) - 1));
+        assertThat(Instant.parse(lines.get(0)[0])).isBefore(Instant.parse(lines.get(1)[0]));
+        assertThat(alice.succeed("logs timed --stderr --timestamps")).isEqualTo(last.err());
+        assertThat(alice.run("logs timed --tail -1").err()).contains("--tail");
+    }
+
+    @Test
+    void insideAJobSsctlActsAsThatJob() throws IOException {
+        alice.succeed(
+                RUN + "--name inside --upload " + project("inside", "env; echo end; exec sleep 1000") + " -- ./run");
+        await().atMost(PATIENCE).until(() -> alice.run("logs inside").out().endsWith("end\n"));
+        Map<String, String> variables = alice.succeed("logs inside")
+                .lines()
+                .map(line -> line.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        InProcessSsctl inside = new InProcessSsctl(root, variables);
+
+        assertThat(inside.succeed("job get -o yaml " + variables.get("SURESTATE_JOB_UID")))
+                .contains("RUNNING");
+        assertThat(inside.run(RUN + "-- true").err()).contains("PERMISSION_DENIED");
+        alice.succeed("job cancel inside");
     }
 
     @Test

@@ -7,8 +7,12 @@ import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.OutputFollower;
+import io.surestate.command.follow.OutputView;
 import io.surestate.command.follow.TaskSelector;
+import io.surestate.command.input.Values;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl job logs count-up",
-            "  ssctl job logs count-up/worker/0 -f",
+            "  ssctl job logs count-up/worker/0 -f --tail 20 --timestamps",
             "  ssctl job logs count-up --group worker --index 0 --attempt 1 --stderr"
         })
 public final class JobLogs extends ClusterCommand {
@@ -49,6 +53,18 @@ public final class JobLogs extends ClusterCommand {
     @Option(names = "--stderr", description = "Show only standard error, on standard output.")
     private boolean stderr;
 
+    @Option(
+            names = "--tail",
+            paramLabel = "N",
+            description = "Begin with the last N lines of each task's standard output and error. Default: all.")
+    private Optional<Integer> tail = Optional.empty();
+
+    @Option(
+            names = "--timestamps",
+            description =
+                    "Begin each line with the second in which it was written, in UTC, or with - if that is unknown.")
+    private boolean timestamps;
+
     public JobLogs(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -56,7 +72,11 @@ public final class JobLogs extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         TaskSelector choice = choice();
-        OutputFollower outputs = new OutputFollower(context, session);
+        tail.filter(lines -> lines < 0 || lines > OutputView.TAIL_MAX).ifPresent(lines -> {
+            throw Values.bad("--tail", lines.toString(), "0 to " + OutputView.TAIL_MAX);
+        });
+        OutputFollower outputs = new OutputFollower(context, session)
+                .showing(new OutputView(tail.map(OptionalInt::of).orElseGet(OptionalInt::empty), timestamps));
         if (follow) {
             outputs.follow(choice);
         } else {

@@ -2,6 +2,7 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.cli.upload.Uploads;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.FileStatus;
@@ -45,10 +46,11 @@ record JobFiles(
                         .isPresent()) {
             return fromKubernetes(file, manifestsIn(Path.of(file)));
         }
-        return ManifestFiles.read(context.caller(), file, context.in(), WHAT, this::parse);
+        return ManifestFiles.read(
+                context.caller(), file, context.in(), WHAT, (source, text) -> parse(file, source, text));
     }
 
-    private List<Submission> parse(String source, String text) {
+    private List<Submission> parse(String file, String source, String text) {
         if (!Script.isOne(text) && KubernetesImport.recognizes(text)) {
             return fromKubernetes(source, Map.of(source, text));
         }
@@ -57,7 +59,10 @@ record JobFiles(
             return List.of(fromScript(Script.of(source, text)));
         }
         requireNoArguments(source);
-        return List.of(withOptions(new ManifestReader().readJob(source, text)));
+        Job job = new ManifestReader().readJob(source, text);
+        return List.of(withOptions(job.toBuilder()
+                .setSpec(Uploads.besideFile(job.getSpec(), file, context.caller()))
+                .build()));
     }
 
     private Submission fromScript(Script batch) {

@@ -11,7 +11,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.JobWaiter;
 import io.surestate.command.follow.OutputFollower;
-import io.surestate.command.follow.TaskSelector;
 import io.surestate.command.input.GeneratedName;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Submitter;
@@ -33,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "  ssctl job run --image nvcr.io/nvidia/pytorch:25.01-py3 --gpus 1 --mount /data:ro -- python3 /data/train.py",
             "  ssctl job run --array 0-99%%5 --time 2h --chdir . --output out/%%a.log -- ./sweep",
             "  ssctl job run --upload . --follow -- python3 train.py",
+            "  ssctl job run --gpus 1 -it -- bash",
             "  ssctl job run --gpus 1 --gpu-share 250m -- python3 notebook.py",
             "  ssctl job run --count 64 --min-count 32 --spares 1 --gpus 8 -- ./train",
             "  ssctl job run --count 16 --gpus 4 --pack supernode --require-pack -- ./train"
@@ -43,9 +43,14 @@ public final class JobRun extends ClusterCommand {
     private final JobOptions options = new JobOptions();
 
     @Option(
-            names = "--follow",
-            description = "Stream output until the job ends; exit 0 only if it succeeded and its output is whole.")
-    private boolean follow;
+            names = {"-i", "--stdin"},
+            description = "Forward standard input. The job ends with ssctl, which exits with the command's code.")
+    private boolean input;
+
+    @Option(
+            names = {"-t", "--tty"},
+            description = "Allocate a terminal. The job ends with ssctl, which exits with the command's code.")
+    private boolean terminal;
 
     @Mixin
     private final SubmitOptions submit = new SubmitOptions();
@@ -62,13 +67,19 @@ public final class JobRun extends ClusterCommand {
             description = "Program and arguments, after --. Default, with --image: the image's entrypoint.")
     private List<String> command = List.of();
 
+    private final Connection connection;
+
     public JobRun(CliContext context, Connection connection) {
         super(context, connection);
+        this.connection = connection;
     }
 
     @Override
     protected int execute(Session session) {
-        if (follow || submit.waits()) {
+        boolean interactive = input || terminal;
+        if (interactive) {
+            context.caller().requireOwnProcess();
+        } else if (submit.follows() || submit.waits()) {
             context.caller().attach();
         }
         Submitter submitter = Submitter.of(context, "ssctl");
@@ -85,13 +96,17 @@ public final class JobRun extends ClusterCommand {
                     .setImageEntrypoint(true)
                     .setImageWorkingDir(true);
         }
+        if (interactive) {
+            InteractiveRun.prepare(request.getSpecBuilder());
+        }
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(submit.dryRun())
                 .build();
         SubmitJobRequest asked = SubmitJobRequest.newBuilder()
                 .setHeader(header)
                 .setAllowFuture(submit.allowFuture())
-                .setAttach(follow
+                .setAttach(submit.follows()
+                        && !interactive
                         && OutputFollower.isFollowable(
                                 request.getSpec().getGroups(0).getCount()))
                 .build();
@@ -100,10 +115,11 @@ public final class JobRun extends ClusterCommand {
         if (submit.dryRun()) {
             return Submission.printDryRun(context, session, List.of(job), options.format());
         }
-        if (follow) {
-            OutputFollower follower = OutputFollower.ofSubmitter(context, session);
-            follower.follow(TaskSelector.all(job.getUid()));
-            return follower.exitCode(new JobWaiter(context, session).await(job.getUid()));
+        if (interactive) {
+            return InteractiveRun.enter(context, connection, session, job, command, input, terminal);
+        }
+        if (submit.follows()) {
+            return Submission.follow(context, session, job);
         }
         Submission.print(context, List.of(job), options.format(), "");
         context.out().flush();

@@ -11,6 +11,7 @@ import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.JobWaiter;
+import io.surestate.command.follow.OutputFollower;
 import io.surestate.command.input.RequestIdOption;
 import io.surestate.command.input.Submitter;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  ssctl job submit -f count-up.yaml --wait",
+            "  ssctl job submit -f count-up.yaml --follow",
             "  ssctl job submit train.sh -- --epochs 3",
             "  ssctl job submit -f k8s/ --image-dir /images",
             "  ssctl job get count-up -o yaml | ssctl job submit -f -"
@@ -83,17 +84,27 @@ public final class JobSubmit extends ClusterCommand {
             throw CliException.usage(
                     "FILE: " + (file.isEmpty() ? "missing" : "two") + " (expected: one job file or script)");
         }
-        if (submit.waits()) {
+        if (submit.waits() || submit.follows()) {
             context.caller().attach();
         }
         Submitter submitter = Submitter.of(context, "ssctl");
         List<Submission> requested = new JobFiles(context, session, submitter, options, kubernetes, arguments)
                 .read(file.isEmpty() ? script : file);
+        if (submit.follows()) {
+            if (requested.size() > 1) {
+                throw CliException.usage("--follow: given for " + requested.size() + " jobs (expected: one job)");
+            }
+            OutputFollower.requireFollowable(
+                    requested.getFirst().tasks(), "submit without --follow, and use ssctl logs -f with --group");
+        }
         List<Job> jobs = requested.size() == 1
                 ? List.of(send(requested.get(0), validateOnly || submit.dryRun(), session, submitter))
                 : sendAll(requested, session, submitter);
         if (submit.dryRun()) {
             return Submission.printDryRun(context, session, jobs, options.format());
+        }
+        if (submit.follows() && !validateOnly) {
+            return Submission.follow(context, session, jobs.getFirst());
         }
         Submission.print(
                 context, jobs, options.format(), validateOnly ? " is valid; nothing was changed" : " submitted");
@@ -147,6 +158,7 @@ public final class JobSubmit extends ClusterCommand {
                         SubmitJobRequest.newBuilder()
                                 .setHeader(header)
                                 .setAllowFuture(submit.allowFuture())
+                                .setAttach(submit.follows())
                                 .build(),
                         submitter);
     }

@@ -7,12 +7,16 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.queue.ExplanationView;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Session;
+import io.surestate.command.follow.JobWaiter;
+import io.surestate.command.follow.OutputFollower;
 import io.surestate.command.follow.SizeReports;
+import io.surestate.command.follow.TaskSelector;
 import io.surestate.command.input.OutputPaths;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.output.Ages;
@@ -36,6 +40,19 @@ record Submission(Job job) {
         reply.getWarningsList().forEach(submitter::warn);
         IneffectiveRequests.warnings(reply.getJob().getSpec()).forEach(submitter::warn);
         return reply.getJob();
+    }
+
+    int tasks() {
+        return job.getSpec().getGroupsList().stream()
+                .mapToInt(TaskGroup::getCount)
+                .sum();
+    }
+
+    /** Streams the output of a job that was submitted with {@code attach}, and returns the command's exit code. */
+    static int follow(CliContext context, Session session, Job admitted) {
+        OutputFollower follower = OutputFollower.ofSubmitter(context, session);
+        follower.follow(TaskSelector.all(admitted.getUid()));
+        return follower.exitCode(new JobWaiter(context, session).await(admitted.getUid()));
     }
 
     /** Prints the result of a dry run, by default as a job file, and on standard error when the jobs would start. */

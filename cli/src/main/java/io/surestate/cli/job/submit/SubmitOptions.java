@@ -18,6 +18,15 @@ final class SubmitOptions {
     @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
     private boolean waits;
 
+    @Option(
+            names = "--follow",
+            description = "Stream output until the job ends; exit 0 only if it succeeded and its output is whole.")
+    private boolean follows;
+
+    boolean follows() {
+        return follows;
+    }
+
     boolean allowFuture() {
         return allowFuture;
     }

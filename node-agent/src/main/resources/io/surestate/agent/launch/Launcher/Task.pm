@@ -161,7 +161,7 @@ sub start_copier {
 }
 
 # Copies both outputs until their last writer is gone, calling $look in between. Whenever the other one continues, the lengths of both
-# are first added to the stream "order".
+# are first added to the stream "order". In each new second, an output's length and the time are first added to its stream of times.
 sub copy_outputs {
     my ($part_bytes, $look, $send, @outputs) = @_;
     local $SIG{PIPE} = 'IGNORE';
@@ -181,6 +181,7 @@ sub copy_outputs {
             }
             append_log($order, $part_bytes, pack 'Q>*', map { $_->{bytes} // 0 } @outputs) if $previous && $previous != $output;
             $previous = $output;
+            append_log($output->{times}, $part_bytes, pack 'Q>*', $output->{bytes} // 0, $output->{time} = time) if time != ($output->{time} // 0);
             append_log($output, $part_bytes, $data);
         }
         $look->();
@@ -230,10 +231,9 @@ sub launch {
         close $file_errors_end;
         become_leader(\%plan, $record_file, $namespaces, $error, $file_errors);
     }
-    close $out_end;
-    close $err_end;
+    close $_ for $out_end, $err_end;
     my @outputs = map { +{ %$_, parts => $plan{parts}[0] // 2 } } { from => $out, name => 'stdout' }, { from => $err, name => 'stderr' };
-    $_->{copier} = start_copier(\%plan, $_, $file_errors_end, $record_file) for @outputs;
+    @$_{qw(times copier)} = ({ name => "$_->{name}-times", parts => 2 }, scalar start_copier(\%plan, $_, $file_errors_end, $record_file)) for @outputs;
     close $file_errors_end;
     my ($reader) = map { +{ seconds => $_ } } @{ $plan{reader} };
     # A full disk may later have no room for the directory, and so none for the sign of a gap.

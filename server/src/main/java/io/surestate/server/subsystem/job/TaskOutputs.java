@@ -100,6 +100,7 @@ final class TaskOutputs {
                 .setOffset(request.getOffset())
                 .setFollow(request.getFollow())
                 .setInterleave(request.getInterleave())
+                .setTimestamps(request.getTimestamps())
                 .setStderrOffset(request.getStderrOffset())
                 .build();
     }

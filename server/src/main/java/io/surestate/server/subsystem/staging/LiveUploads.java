@@ -1,8 +1,11 @@
 package io.surestate.server.subsystem.staging;
 
 import io.grpc.Status;
+import io.surestate.api.Services;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Service;
+import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.StagingGrpc;
 import io.surestate.api.v1.SyncUploadsRequest;
 import io.surestate.api.v1.SyncUploadsResponse;
@@ -12,6 +15,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,10 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the uploads of live jobs on every server, and gives them to backups. Thread-safe. */
+/** Keeps the uploads of live jobs and of services on every server, and gives them to backups. Thread-safe. */
 public final class LiveUploads {
     private static final Logger LOG = LoggerFactory.getLogger(LiveUploads.class);
 
@@ -54,7 +59,7 @@ public final class LiveUploads {
         return StagingSubsystem.storeOf(dataDir)::writeCopy;
     }
 
-    /** Returns the key of the first part of each upload that a live job names. */
+    /** Returns the key of the first part of each upload that a live job names, or a version that a service can go back to. */
     public static Set<UploadPartKey> of(StateView view) {
         Set<UploadPartKey> keys = new HashSet<>();
         for (JobEntry entry : view.state().jobs()) {
@@ -63,7 +68,22 @@ public final class LiveUploads {
                     .forEach(group ->
                             keys.add(StagedTask.uploadKey(entry.job(), group).build()));
         }
+        ReadyReplicas.services(view.state())
+                .values()
+                .forEach(service -> of(service).forEach(keys::add));
         return keys;
+    }
+
+    static Stream<UploadPartKey> of(Service service) {
+        ServiceStatus status = service.getStatus();
+        return Stream.of(Services.version(service), status.getStable(), status.getPrevious(), status.getFallback())
+                .flatMap(version -> version.getTemplate().getGroupsList().stream()
+                        .filter(group -> !group.getUpload().isEmpty())
+                        .map(group -> UploadPartKey.newBuilder()
+                                .setTenant(service.getTenant())
+                                .setPrincipal(version.getPrincipal())
+                                .setDigest(group.getUpload())
+                                .build()));
     }
 
     /** Gives the parts of these uploads to a sink, from whichever server has them. It blocks. */

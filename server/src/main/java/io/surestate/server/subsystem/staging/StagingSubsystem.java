@@ -1,17 +1,25 @@
 package io.surestate.server.subsystem.staging;
 
 import io.grpc.BindableService;
+import io.surestate.api.Services;
 import io.surestate.api.limits.StagingLimits;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Service;
 import io.surestate.api.v1.StagingGrpc;
+import io.surestate.api.v1.UploadPartKey;
+import io.surestate.server.api.Callers;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +78,30 @@ public final class StagingSubsystem implements Subsystem {
         return List.of(new Route<>("PUT /v1/uploads", StagingGrpc.getPutUploadPartMethod(), "Send a part of an upload")
                 .bind("tenant", "digest", "index")
                 .takes(Route.Body.BYTES));
+    }
+
+    /** A new version runs as its applier, who cannot use the upload that somebody else has sent for the service. */
+    @Override
+    public Optional<String> conflict(StateView view, ConfigResource resource) {
+        Service given = resource.getService();
+        Service stored = ReadyReplicas.services(view.state()).get(Services.key(given));
+        if (stored == null
+                || Services.restarts(given, Services.version(stored))
+                || Services.describes(given, stored.getStatus().getStable())) {
+            return Optional.empty();
+        }
+        String caller = Callers.current().getPrincipal();
+        Set<UploadPartKey> kept = LiveUploads.of(stored).collect(Collectors.toSet());
+        return kept.stream()
+                .filter(key -> given.getTemplate().getGroupsList().stream()
+                        .anyMatch(group -> group.getUpload().equals(key.getDigest())))
+                .filter(key -> {
+                    UploadPartKey own = key.toBuilder().setPrincipal(caller).build();
+                    return !kept.contains(own) && !store.has(own);
+                })
+                .findAny()
+                .map(key -> "template.upload: sent by " + key.getPrincipal() + " (expected: an upload of " + caller
+                        + ", as whom the new version would run; apply a file that names the directory)");
     }
 
     @Override

@@ -78,6 +78,11 @@ final class UploadStore {
         return Path.of(key.getTenant(), HexFormat.of().formatHex(name));
     }
 
+    /** Returns whether any part of an upload is here. Any thread may call this. */
+    boolean has(UploadPartKey key) {
+        return Files.isDirectory(root.resolve(upload(key)));
+    }
+
     /** Returns the first part of an upload that is not here. */
     Optional<UploadPartKey> firstMissing(UploadPartKey key) throws IOException {
         Path directory = root.resolve(upload(key));

@@ -58,6 +58,7 @@ public final class OutputRelay {
                 .setOffset(chunk.getOffset())
                 .setSource(chunk.getSource())
                 .setFile(chunk.getFile())
+                .setTimeMillis(chunk.getTimeMillis())
                 .build();
     }
 

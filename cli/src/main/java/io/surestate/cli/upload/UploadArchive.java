@@ -1,8 +1,8 @@
-package io.surestate.cli.job.submit;
+package io.surestate.cli.upload;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
-import io.surestate.cli.job.submit.UploadFiles.Entry;
+import io.surestate.cli.upload.UploadFiles.Entry;
 import io.surestate.manifest.Quantity;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.surestate.cli.job.submit;
+package io.surestate.cli.upload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.surestate.slurm.submit;
+package io.surestate.command.exec;
 
 import io.surestate.api.v1.Job;
 import io.surestate.command.CliContext;
@@ -16,13 +16,13 @@ import java.util.function.Supplier;
  * Cancels a job if this process is killed while it waits for the job, which no shutdown hook can do after SIGKILL. A shell
  * waits on a pipe from this process, and runs {@code ssctl job cancel} if the pipe closes without a line.
  */
-final class AllocationWatchdog {
+public final class AllocationWatchdog {
     private static final String SCRIPT = "trap '' HUP INT TERM; read -r line || exec \"$@\"";
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private AllocationWatchdog() {}
 
-    static <T> T guard(CliContext context, Connection connection, Job job, Supplier<T> wait) {
+    public static <T> T guard(CliContext context, Connection connection, Job job, Supplier<T> wait) {
         Optional<Process> shell = start(context, connection, job);
         try {
             return wait.get();

@@ -1,4 +1,4 @@
-package io.surestate.cli.job.submit;
+package io.surestate.cli.upload;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
@@ -30,6 +30,7 @@ import org.eclipse.jgit.ignore.IgnoreNode;
 final class UploadFiles {
     private static final Set<String> SKIPPED = Set.of(".git", ".hg", ".svn");
     private static final int GITIGNORE_BYTES_MAX = 1 << 20;
+    private static final int MANY = 10_000;
 
     static {
         // JGit logs through SLF4J, which would complain on standard error that ssctl has no logger.
@@ -44,6 +45,7 @@ final class UploadFiles {
     private final Map<String, IgnoreNode> unmatched = new LinkedHashMap<>();
 
     private final List<Entry> entries = new ArrayList<>();
+    private Runnable whenMany = () -> {};
 
     /** A file, directory or link, with its path in the upload. */
     record Entry(Path file, String name, PosixFileAttributes attributes) {}
@@ -73,6 +75,12 @@ final class UploadFiles {
         IgnoreNode patterns = new IgnoreNode();
         patterns.parse(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
         return patterns;
+    }
+
+    /** Makes {@link #list} call this once it has found many files. */
+    UploadFiles whenMany(Runnable action) {
+        whenMany = action;
+        return this;
     }
 
     /** Sorted by path. Links are not followed. */
@@ -148,6 +156,9 @@ final class UploadFiles {
                     StagingLimits.ENTRIES_MAX + " files", largest(entries, any -> 1, count -> count + " of them"));
         }
         entries.add(entry);
+        if (entries.size() == MANY) {
+            whenMany.run();
+        }
         if (entry.attributes().isDirectory()) {
             collect(entry.file(), entry.name() + "/");
         }
