@@ -130,10 +130,10 @@ public final class Uploads {
     private String pack(String named, Map<String, Path> archives) {
         Caller caller = submitter.caller();
         Path directory = submitter.directory().resolve(path(named));
-        if (caller.status(directory).filter(FileStatus::isDirectory).isEmpty()) {
+        caller.requireLocal(directory);
+        if (!Files.isDirectory(directory)) {
             throw Values.bad("upload", named, "a directory");
         }
-        caller.requireLocal(directory);
         try {
             Path archive = Files.createTempFile("ssctl-upload", ".tar.gz");
             archives.put(named, archive);

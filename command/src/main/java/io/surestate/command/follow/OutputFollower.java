@@ -11,21 +11,18 @@ import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
-import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.Session;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /** Prints or streams the output of a job's tasks. Not thread-safe; streaming starts one thread per task. */
 public final class OutputFollower {
     private static final int FOLLOWED_MAX = 64;
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(300);
+    private static final Duration RUNNING_POLL = Duration.ofSeconds(1);
 
     private final CliContext context;
     private final Session session;
@@ -179,14 +176,13 @@ public final class OutputFollower {
     private void follow(TaskSelector choice, GetJobResponse first) {
         // This maps each task to the first attempt that is still to be shown.
         Map<String, Integer> next = new HashMap<>();
+        TaskCopies copies = new TaskCopies(context);
         PendingReason reason = new PendingReason(context);
         PollInterval interval = new PollInterval(POLL_INTERVAL_MAX);
         int printedAttempt = Integer.MAX_VALUE;
         for (GetJobResponse reply = first;
                 !Thread.currentThread().isInterrupted();
                 reply = jobs.getPatiently(choice.job())) {
-            boolean over = JobPhases.isFinished(reply.getJob());
-            int current = reply.getJob().getStatus().getAttempt();
             if (role == Role.SRUN
                     && reply.getTasksCount() > 0
                     && reply.getTasks(0).getAttempt() > printedAttempt) {
@@ -195,38 +191,54 @@ public final class OutputFollower {
             }
             // A queued element of an array has no tasks yet.
             List<Task> tasks = reply.getTasksCount() == 0 ? List.of() : chosen(choice, reply);
-            List<TaskOutput> outputs = new ArrayList<>();
-            // What starts later is new, and so is shown whole.
-            OutputView shown = next.isEmpty() ? view : view.withoutTail();
-            for (Task task : tasks) {
-                String label = task.getGroup() + "/" + task.getIndex();
-                int attempt = next.computeIfAbsent(label, _ -> attempt(choice, task));
-                boolean started =
-                        attempt == task.getAttempt() && !task.getNode().isEmpty() && (over || begun(reply));
-                if (started || attempt < task.getAttempt() || (choice.attempt() != 0 && (over || attempt < current))) {
-                    outputs.add(new TaskOutput(
-                            context,
-                            session,
-                            new TaskOutput.Source(choice, task, attempt, true, prefix(task, tasks.size()), shown)));
-                    next.put(label, attempt + 1);
+            startDue(choice, reply, tasks, next, copies);
+            if (copies.count() == 0) {
+                if (JobPhases.isFinished(reply.getJob())) {
+                    return;
                 }
+                reason.observe(reply);
+                context.pause().sleep(interval.next());
+                continue;
             }
-            boolean attached = role != Role.OBSERVER
-                    && reply.getJob().getSpec().getGroupsList().stream().anyMatch(TaskGroup::getAttached);
-            copyAll(outputs, attached ? TaskOutput::copyAttached : TaskOutput::copy);
-            for (TaskOutput output : outputs) {
+            // A task may start, or start again, while the others run on.
+            List<TaskOutput> ended = role == Role.SRUN
+                    ? copies.awaitAll()
+                    : copies.awaitAny(copies.count() < tasks.size() ? Optional.of(RUNNING_POLL) : Optional.empty());
+            for (TaskOutput output : ended) {
                 whole &= output.isWhole();
                 printedAttempt = output.hasPrintedOutput() ? output.attempt() : printedAttempt;
             }
-            if (outputs.isEmpty() ? over : choice.attempt() != 0) {
+            if (copies.count() == 0 && choice.attempt() != 0) {
                 return;
             }
-            if (outputs.isEmpty()) {
-                reason.observe(reply);
-                context.pause().sleep(interval.next());
-            } else {
-                interval.reset();
-                reason = new PendingReason(context);
+            interval.reset();
+            reason = new PendingReason(context);
+        }
+    }
+
+    /** Begins to copy the next attempt of each task that has one and is not being copied. */
+    private void startDue(
+            TaskSelector choice, GetJobResponse reply, List<Task> tasks, Map<String, Integer> next, TaskCopies copies) {
+        boolean over = JobPhases.isFinished(reply.getJob());
+        boolean begun = over || begun(reply);
+        int current = reply.getJob().getStatus().getAttempt();
+        boolean attached = role != Role.OBSERVER
+                && reply.getJob().getSpec().getGroupsList().stream().anyMatch(TaskGroup::getAttached);
+        // What starts later is new, and so is shown whole.
+        OutputView shown = next.isEmpty() ? view : view.withoutTail();
+        for (Task task : tasks) {
+            String label = task.getGroup() + "/" + task.getIndex();
+            int attempt = next.computeIfAbsent(label, _ -> attempt(choice, task));
+            boolean started = attempt == task.getAttempt() && !task.getNode().isEmpty() && begun;
+            boolean due =
+                    started || attempt < task.getAttempt() || (choice.attempt() != 0 && (over || attempt < current));
+            if (due && !copies.has(label) && (choice.attempt() == 0 || attempt == choice.attempt())) {
+                TaskOutput output = new TaskOutput(
+                        context,
+                        session,
+                        new TaskOutput.Source(choice, task, attempt, true, prefix(task, tasks.size()), shown));
+                copies.start(label, output, attached ? TaskOutput::copyAttached : TaskOutput::copy);
+                next.put(label, attempt + 1);
             }
         }
     }
@@ -247,34 +259,6 @@ public final class OutputFollower {
             case TASK_STATE_ALLOCATED, TASK_STATE_STARTING -> false;
             default -> true;
         });
-    }
-
-    private void copyAll(List<TaskOutput> outputs, Consumer<TaskOutput> copier) {
-        List<CompletableFuture<Void>> copies = new ArrayList<>();
-        // The reader of a silent task would never detect the closed pipe.
-        CompletableFuture<Void> closed = new CompletableFuture<>();
-        for (TaskOutput output : outputs) {
-            copies.add(CompletableFuture.runAsync(
-                    () -> copy(() -> copier.accept(output), closed),
-                    work -> context.threads().newThread(work).start()));
-        }
-        CompletableFuture<Void> all = CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new));
-        try {
-            CompletableFuture.anyOf(all, closed).join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        } finally {
-            context.out().flush();
-        }
-    }
-
-    private static void copy(Runnable copier, CompletableFuture<Void> closed) {
-        try {
-            copier.run();
-        } catch (OutputClosedException e) {
-            closed.completeExceptionally(e);
-            throw e;
-        }
     }
 
     private static List<Task> chosen(TaskSelector choice, GetJobResponse reply) {

@@ -23,7 +23,11 @@ public record InProcessSsctl(Path home, Map<String, String> environment) {
     }
 
     public Result run(String line, String input) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return run(line, input, new ByteArrayOutputStream());
+    }
+
+    /** Another thread can read the standard output while the command runs. */
+    public Result run(String line, String input, ByteArrayOutputStream out) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         CliContext context = new CliContext(
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),

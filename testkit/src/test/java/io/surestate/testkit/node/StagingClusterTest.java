@@ -17,9 +17,11 @@ import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.example.Repository;
 import io.surestate.tls.TlsFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -317,6 +319,25 @@ class StagingClusterTest {
         assertThat(Instant.parse(lines.get(0)[0])).isBefore(Instant.parse(lines.get(1)[0]));
         assertThat(alice.succeed("logs timed --stderr --timestamps")).isEqualTo(last.err());
         assertThat(alice.run("logs timed --tail -1").err()).contains("--tail");
+    }
+
+    @Test
+    void followingShowsATaskThatJoinsWhileAnotherRunsOn() throws Exception {
+        Path project = project("grown", "echo run $SURESTATE_ATTEMPT; exec sleep 1000");
+        alice.succeed(RUN + "--name grown --count 2 --min-count 1 --hold --upload " + project + " -- ./run");
+        alice.succeed("job resize grown --count 1");
+        alice.succeed("job release grown");
+        ByteArrayOutputStream shown = new ByteArrayOutputStream();
+        Thread follower = Thread.ofPlatform().start(() -> alice.run("logs -f grown", "", shown));
+        await().atMost(PATIENCE)
+                .until(() -> shown.toString(StandardCharsets.UTF_8).contains("[main/0] run"));
+
+        alice.succeed("job resize grown --count 2");
+
+        await().atMost(PATIENCE)
+                .until(() -> shown.toString(StandardCharsets.UTF_8).contains("[main/1] run"));
+        alice.succeed("job cancel grown");
+        assertThat(follower.join(PATIENCE)).isTrue();
     }
 
     @Test
