@@ -1,4 +1,4 @@
-"""Sends code, follows output and fetches results with only a config.yaml. Argument: a free directory name."""
+"""Sends code, follows output and fetches results with only a config.yaml. Arguments: a free directory name, and a member's certificate and key."""
 
 import hashlib
 import os
@@ -57,6 +57,13 @@ check.assertRaises(FileExistsError, client.fetch, job, "out/é", group="trainer"
 client.fetch(job, "out/é", group="trainer", overwrite=True)
 check.assertRaisesRegex(SurestateError, "NOT_FOUND: nothing", client.fetch, job, "nothing")
 check.assertEqual([event["kind"] for event in client.events(job)][-1], "SUCCEEDED")
+
+# The private parts of a job file also reach the servers from a caller who may not read those of others.
+member = Client(cert=sys.argv[2], key=sys.argv[3])
+held = member.submit("project/job.yaml", name="held", held=True)
+check.assertEqual(held["groups"][0]["env"], {"VERSION": "3.10"})
+check.assertEqual(held["groups"][1]["command"], job["groups"][1]["command"])
+member.wait(member.cancel(held))
 
 # The keyword wins over the file, and following goes on in the next attempt.
 (project / "fails.yaml").write_text("""

@@ -8,6 +8,7 @@ import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,7 +126,14 @@ class PythonClientsTest {
 
     @Test
     void thePackageDoesWhatSsctlDoes() throws Exception {
-        run(TOOLS.resolve("python"), "-S", "src/test/python/laptop.py", directory.resolve("laptop"));
+        var member = cluster.layout().pki().issue("CN=alice,OU=laptop,O=member", TestPki.valid());
+        run(
+                TOOLS.resolve("python"),
+                "-S",
+                "src/test/python/laptop.py",
+                directory.resolve("laptop"),
+                member.cert(),
+                member.key());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.surestate.api.v1.CancelJobResponse;
 import io.surestate.api.v1.EventsPage;
 import io.surestate.api.v1.GetJobRequest;
@@ -19,6 +20,14 @@ import java.util.List;
 public final class JobRoutes {
     private JobRoutes() {}
 
+    private static Job parsed(ParseJobResponse reply) {
+        try {
+            return Job.parseFrom(reply.getJob());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
     public static List<Route<?, ?>> all() {
         return List.of(
                 new Route<>("POST /v1/jobs", JobsGrpc.getSubmitJobMethod(), "Submit a job")
@@ -28,7 +37,7 @@ public final class JobRoutes {
                         .creates(Representations::location),
                 new Route<>("POST /v1/jobs:parse", JobsGrpc.getParseJobMethod(), "Convert a job file to JSON")
                         .takes(Route.Body.JOB)
-                        .returns(Job.getDescriptor(), ParseJobResponse::getJob),
+                        .returns(Job.getDescriptor(), JobRoutes::parsed),
                 new Route<>("GET /v1/jobs", JobsGrpc.getListJobsMethod(), "List jobs")
                         .bind(
                                 "filter.tenant",

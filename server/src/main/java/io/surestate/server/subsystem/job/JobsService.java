@@ -444,7 +444,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void parseJob(ParseJobRequest request, StreamObserver<ParseJobResponse> caller) {
-        caller.onNext(ParseJobResponse.newBuilder().setJob(request.getJob()).build());
+        caller.onNext(ParseJobResponse.newBuilder()
+                .setJob(request.getJob().toByteString())
+                .build());
         caller.onCompleted();
     }
 
