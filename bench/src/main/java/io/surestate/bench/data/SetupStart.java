@@ -18,13 +18,13 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Times jobs whose set-up result their node has, in turns with jobs that have no set-up, on three servers and a real agent. */
+/** Times jobs whose set-up result their node has, in turns with jobs that have no set-up, on one server and a real agent. */
 @Command(
         name = "SetupStart",
         description =
                 "Measure the time from a submission to the end of a Python program in a cached virtual environment.")
 public final class SetupStart implements Callable<Integer> {
-    private static final int TURNS = 20;
+    private static final int TURNS = 11;
     private static final long POLL_NANOS = 5_000_000;
     private static final Setup SETUP =
             Setup.newBuilder().setCommand("""
@@ -35,7 +35,7 @@ public final class SetupStart implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         BenchCluster.useShippedFlags();
-        BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
+        BenchCluster.run(1, ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             cluster.startAgent("n1", "0", "1Gi");
             ReadyNodes.await(api, 1);
             print("first job, which writes 1,000 MiB in 20,480 files", time(api, true));
