@@ -170,10 +170,21 @@ class Client:
             body["fromStep"] = from_step
         return self._change(job, "requeue", body, request_id)
 
-    def signal(self, job: str | Job, signal: str | int, *, target: str = "", request_id: str = "") -> Job:
-        """Sends a signal to the job's running tasks. `target` may be "SCRIPT" or "ALL"."""
-        body: Json = {"signal": signal if isinstance(signal, str) else str(int(signal))}
-        return self._change(job, "signal", {**body, "target": target} if target else body, request_id)
+    def signal(
+        self,
+        job: str | Job,
+        signal: str | int,
+        *,
+        target: str = "",
+        group: str = "",
+        index: int | None = None,
+        request_id: str = "",
+    ) -> Job:
+        """Sends a signal to the job's running tasks, or to some of them. `target` may be "SCRIPT" or "ALL"."""
+        name = signal if isinstance(signal, str) else str(int(signal))
+        given: Json = {"signal": name, "target": target, "group": group, "index": index}
+        body = {key: value for key, value in given.items() if value not in ("", None)}
+        return self._change(job, "signal", body, request_id)
 
     def _change(self, job: str | Job, verb: str, body: Json, request_id: str) -> Job:
         path, query = self._address(job)

@@ -42,9 +42,14 @@ class Logs:
         if self._errors:
             raise self._errors[0]
 
+    def _select(self, job: Job) -> list[Task]:
+        """Leaves out the tasks that have not reached the chosen attempt, unless none has."""
+        tasks = _tasks.select(job, self.group, self.index)
+        return [task for task in tasks if task["attempt"] >= self.attempt] or tasks
+
     def _show(self, stop: Stop) -> Iterator[str]:
         job = self.get()
-        tasks = _tasks.select(job, self.group, self.index)
+        tasks = self._select(job)
         for task in tasks:
             if self.attempt or _tasks.has_started(task):
                 yield from self._text(job, task, self.attempt or task["attempt"], len(tasks) > 1, False, stop)
@@ -58,7 +63,7 @@ class Logs:
         try:
             while not stop.requested:
                 job = self.get()
-                tasks = _tasks.select(job, self.group, self.index)
+                tasks = self._select(job)
                 if len(tasks) > _FOLLOWED_MAX:
                     raise ValueError(f"tasks: {len(tasks)} (expected: at most {_FOLLOWED_MAX}; give group or index)")
                 for task in tasks:

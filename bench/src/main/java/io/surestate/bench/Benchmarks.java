@@ -15,6 +15,7 @@ import io.surestate.bench.prediction.TypeAccuracy;
 import io.surestate.bench.recovery.CrashRestartTime;
 import io.surestate.bench.recovery.NodeLossTime;
 import io.surestate.bench.recovery.RestartTime;
+import io.surestate.bench.recovery.WorkerRestartTime;
 import io.surestate.bench.replay.ClusterPooling;
 import io.surestate.bench.replay.PowerThroughput;
 import io.surestate.bench.replay.Reclaim;
@@ -75,7 +76,8 @@ import picocli.CommandLine.Spec;
             MaintenanceBench.class,
             StartLatency.class,
             SupernodeBench.class,
-            TypeAccuracy.class
+            TypeAccuracy.class,
+            WorkerRestartTime.class
         })
 public final class Benchmarks implements Callable<Integer> {
     static final List<Class<?>> JMH = List.of(GangBench.class, PlacementBench.class, PlanApplyBench.class);

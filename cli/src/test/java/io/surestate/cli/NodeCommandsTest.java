@@ -128,13 +128,13 @@ class NodeCommandsTest extends CommandFixture {
     }
 
     @Test
-    void saysWhyADrainRaisesTheAttemptOfAnElasticGang() {
+    void countsTheTasksThatEndedAlone() {
         GetJobResponse.Builder reply = Samples.running().toBuilder();
-        reply.getJobBuilder().getSpecBuilder().getGroupsBuilder(0).setMinCount(1);
+        reply.getJobBuilder().getStatusBuilder().setTaskRestarts(3);
         cluster.jobs.clear();
         cluster.jobs.add(reply.build());
 
-        assertThat(run("job", "get", "count-up").out()).contains("each task that left the running gang added 1");
+        assertThat(run("job", "get", "count-up").out()).contains("a single task ended while the others ran on 3 times");
     }
 
     @Test

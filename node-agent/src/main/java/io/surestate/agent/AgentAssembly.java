@@ -28,6 +28,7 @@ import io.surestate.agent.output.OutputFiles;
 import io.surestate.agent.output.OutputStreams;
 import io.surestate.agent.output.RunningTasks;
 import io.surestate.agent.output.TaskStreams;
+import io.surestate.agent.peers.PeersStage;
 import io.surestate.agent.probe.NetworkProber;
 import io.surestate.agent.probe.ReadinessStage;
 import io.surestate.agent.proc.ProcessScans;
@@ -150,6 +151,7 @@ final class AgentAssembly {
         stages.add(ImexAssembly.stage(agent, settings));
         stages.add(new NetworkStage(segments, threads.commands()));
         stages.add(new SecretsStage(new SecretStore(identity.nodeId()), threads.commands()));
+        stages.add(new PeersStage(settings.tasksDir().resolveSibling("peers"), threads.commands()));
         logins.ifPresent(stages::add);
         stages.add(new StepsStage(steps, settings.tasksDir(), threads.commands()));
         stages.add(new ReadinessStage(new NetworkProber(threads.commands())));

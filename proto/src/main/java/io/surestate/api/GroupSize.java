@@ -1,6 +1,7 @@
 package io.surestate.api;
 
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.api.v1.TaskGroup;
 
 /** How many tasks and spares a group may have. Pure; of an admitted group. */
@@ -20,6 +21,26 @@ public final class GroupSize {
     /** Whether tasks may join and leave the group while it runs. */
     public static boolean elastic(TaskGroup group) {
         return min(group) < group.getCount();
+    }
+
+    /** Whether the group's tasks restart alone, and are no part of the job's gang. */
+    public static boolean independent(TaskGroup group) {
+        return group.getRestart() == RestartScope.RESTART_SCOPE_TASK;
+    }
+
+    /** Whether a task of the group can end and return while the job's other tasks run on. */
+    public static boolean changesWhileRunning(TaskGroup group) {
+        return elastic(group) || independent(group);
+    }
+
+    /** Whether the job has an independent group. */
+    public static boolean hasIndependent(JobSpec spec) {
+        return spec.getGroupsList().stream().anyMatch(GroupSize::independent);
+    }
+
+    /** Whether the job has a group that is not independent. */
+    public static boolean hasGang(JobSpec spec) {
+        return !spec.getGroupsList().stream().allMatch(GroupSize::independent);
     }
 
     /** Total spares, over all slices. */

@@ -2,6 +2,7 @@ package io.surestate.api;
 
 import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.VendorVariant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -65,10 +66,12 @@ public record ImageReference(String registry, String repository, String tag, Str
         return text.matches(DIGEST);
     }
 
-    /** The images of a group and its init containers as they are written, each once, paths included. */
+    /** The images of a group, its vendors and its init containers as they are written, each once, paths included. */
     public static List<String> namedBy(TaskGroup group) {
         return Stream.concat(
-                        Stream.of(group.getImage()),
+                        Stream.concat(
+                                Stream.of(group.getImage()),
+                                group.getVendorsList().stream().map(VendorVariant::getImage)),
                         group.getInitContainersList().stream().map(InitContainer::getImage))
                 .filter(image -> !image.isEmpty())
                 .distinct()

@@ -18,6 +18,11 @@ public final class JobGates {
                 && !isGated(job);
     }
 
+    /** Whether the job or one of its tasks has an earlier attempt. */
+    public static boolean hasRestarted(Job job) {
+        return job.getStatus().getAttempt() > 1 || job.getStatus().getTaskRestarts() > 0;
+    }
+
     /** Whether the job {@link #isWaiting waits}, or is not this region's to place. */
     public static boolean isGated(Job job) {
         return isWaiting(job)

@@ -8,6 +8,8 @@ import java.util.stream.IntStream;
 
 /** The names in a job's {@code ports}, and the variables that they become. */
 public final class PortNames {
+    public static final String MASTER_PREFIX = "SURESTATE_MASTER_PORT_";
+
     private static final String NUMBERED = "resv-";
 
     private PortNames() {}
@@ -28,7 +30,7 @@ public final class PortNames {
         for (int at = 0; at < names.size(); at++) {
             String name = names.get(at).toUpperCase(Locale.ROOT).replace('-', '_');
             variables.put("SURESTATE_PORT_" + name, Integer.toString(first + at));
-            variables.put("SURESTATE_MASTER_PORT_" + name, Integer.toString(masterFirst + at));
+            variables.put(MASTER_PREFIX + name, Integer.toString(masterFirst + at));
         }
         int from = names.indexOf(NUMBERED + 0);
         if (from >= 0) {

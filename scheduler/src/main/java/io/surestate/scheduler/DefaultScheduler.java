@@ -142,7 +142,7 @@ public final class DefaultScheduler {
         }
         Set<String> held = new TreeSet<>();
         gang.joined().stream()
-                .filter(task -> OneVendor.binds(variant, task.group()))
+                .filter(task -> OneVendor.binds(variant, task.group(), rows.vendors()))
                 .forEach(task -> held.addAll(task.vendors()));
         held.remove("");
         if (!held.isEmpty()) {
@@ -150,7 +150,9 @@ public final class DefaultScheduler {
         }
         List<TaskPlacement> tasks = tasks(gang, variant, scope);
         Set<String> chosen = vendors(variant, tasks);
-        if (tasks.isEmpty() || (chosen.size() < 2 && byVendor.keySet().containsAll(chosen))) {
+        // GPUs of an unknown vendor suit only a job that lists none.
+        boolean oneVendor = chosen.size() == 1 || (chosen.isEmpty() && !OneVendor.listsVendors(variant));
+        if (tasks.isEmpty() || (oneVendor && byVendor.keySet().containsAll(chosen))) {
             return tasks;
         }
         rows.undo(tasks, consumablesBeforeLast);
@@ -163,7 +165,7 @@ public final class DefaultScheduler {
         Set<String> vendors = new LinkedHashSet<>();
         for (TaskPlacement task : tasks) {
             Fit fit = task.place().fit();
-            for (int at = 0; at < fit.deviceCount() && OneVendor.binds(variant, task.group()); at++) {
+            for (int at = 0; at < fit.deviceCount() && OneVendor.binds(variant, task.group(), rows.vendors()); at++) {
                 DeviceClass device = rows.row(task.place().node()).deviceClass(fit.devicePosition(at));
                 if (GpuVendors.counts(device)) {
                     vendors.add(device.vendor());
@@ -249,7 +251,11 @@ public final class DefaultScheduler {
                 .map(one -> "; with " + one.getKey() + ", "
                         + rows.misfit(requests(one.getValue()).getLast(), allowed))
                 .collect(Collectors.joining(
-                        "", "its GPUs must be of one vendor, unless its topology has mixedVendors", ""));
+                        "",
+                        OneVendor.listsVendors(variant)
+                                ? "its GPUs must be of one of its vendors"
+                                : "its GPUs must be of one vendor, unless its topology has mixedVendors",
+                        ""));
     }
 
     /** Returns the budget or fabric pool that alone keeps the first alternative of a pending gang from fitting. */

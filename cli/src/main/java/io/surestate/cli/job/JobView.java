@@ -218,10 +218,7 @@ final class JobView {
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves())
                 + times(", requeued ", status.getRequeues())
-                + (status.getAttempt() > 1
-                                && job.getSpec().getGroupsList().stream().anyMatch(GroupSize::elastic)
-                        ? "; each task that left the running gang added 1"
-                        : "");
+                + times("; a single task ended while the others ran on ", status.getTaskRestarts());
     }
 
     /** Empty for a count of zero. */

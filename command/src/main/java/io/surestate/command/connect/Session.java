@@ -228,9 +228,16 @@ public final class Session implements AutoCloseable {
     /** Refuses a job that needs a higher feature level, since a server that does not know a field would drop it and report success. */
     public void requireLevelFor(JobSpec spec) {
         NeededLevel needed = NeededLevel.of(spec);
-        if (!needed.equals(NeededLevel.ANY) && status().getMeta().getFeatureLevel() < needed.level()) {
-            throw CliException.refused("ILLEGAL_STATE: " + needed.path()
-                    + ": set (expected: a cluster at feature level " + needed.level() + ")");
+        if (!needed.equals(NeededLevel.ANY)) {
+            requireLevel(needed.level(), needed.path());
+        }
+    }
+
+    /** Refuses a request with this field below a feature level. */
+    public void requireLevel(int level, String field) {
+        if (status().getMeta().getFeatureLevel() < level) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: " + field + ": set (expected: a cluster at feature level " + level + ")");
         }
     }
 

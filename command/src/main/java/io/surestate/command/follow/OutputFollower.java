@@ -1,5 +1,6 @@
 package io.surestate.command.follow;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.IndexSet;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
@@ -7,6 +8,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
 import io.surestate.client.SurestateException;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
@@ -20,7 +22,7 @@ import java.util.Optional;
 
 /** Prints or streams the output of a job's tasks. Not thread-safe; streaming starts one thread per task. */
 public final class OutputFollower {
-    private static final int FOLLOWED_MAX = 64;
+    private static final int FOLLOWED_MAX = 256;
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(300);
     private static final Duration RUNNING_POLL = Duration.ofSeconds(1);
 
@@ -92,7 +94,7 @@ public final class OutputFollower {
 
     private void show(TaskSelector choice, GetJobResponse reply) {
         List<Task> chosen = chosen(choice, reply);
-        List<Task> tasks = chosen.stream()
+        List<Task> tasks = withAttempt(choice, chosen).stream()
                 .filter(task -> choice.attempt() != 0
                         || choice.index() >= 0
                         || !task.getNode().isEmpty())
@@ -107,7 +109,10 @@ public final class OutputFollower {
                 output.copy();
                 whole &= output.isWhole();
             } catch (SurestateException e) {
-                // One node that is gone must not hide the output of the other tasks.
+                // Neither a task that had no such run nor a node that is gone must hide the output of the other tasks.
+                if (tasks.size() > 1 && TaskOutput.isAbsent(e) && changesWhileRunning(reply, task)) {
+                    continue;
+                }
                 if (tasks.size() == 1
                         || e.code() != ErrorCode.ERROR_CODE_UNAVAILABLE
                         || e.detail().getRetryable()) {
@@ -190,7 +195,7 @@ public final class OutputFollower {
                         + reply.getJob().getStatus().getReason());
             }
             // A queued element of an array has no tasks yet.
-            List<Task> tasks = reply.getTasksCount() == 0 ? List.of() : chosen(choice, reply);
+            List<Task> tasks = reply.getTasksCount() == 0 ? List.of() : withAttempt(choice, chosen(choice, reply));
             startDue(choice, reply, tasks, next, copies);
             if (copies.count() == 0) {
                 if (JobPhases.isFinished(reply.getJob())) {
@@ -229,7 +234,9 @@ public final class OutputFollower {
         for (Task task : tasks) {
             String label = task.getGroup() + "/" + task.getIndex();
             int attempt = next.computeIfAbsent(label, _ -> attempt(choice, task));
-            boolean started = attempt == task.getAttempt() && !task.getNode().isEmpty() && begun;
+            boolean started = attempt == task.getAttempt()
+                    && !task.getNode().isEmpty()
+                    && (GroupSize.independent(group(reply, task)) ? hasStarted(task) : begun);
             boolean due =
                     started || attempt < task.getAttempt() || (choice.attempt() != 0 && (over || attempt < current));
             if (due && !copies.has(label) && (choice.attempt() == 0 || attempt == choice.attempt())) {
@@ -251,14 +258,35 @@ public final class OutputFollower {
         return choice.attempt() == 0 ? task.getAttempt() : choice.attempt();
     }
 
-    /** A task has no output before it starts. Tasks that have not joined a running gang are not awaited. */
+    /** Leaves out the tasks that have not reached the chosen attempt, unless none has. */
+    private static List<Task> withAttempt(TaskSelector choice, List<Task> tasks) {
+        List<Task> reached = tasks.stream()
+                .filter(task -> task.getAttempt() >= choice.attempt())
+                .toList();
+        return reached.isEmpty() ? tasks : reached;
+    }
+
+    private static boolean changesWhileRunning(GetJobResponse reply, Task task) {
+        return GroupSize.changesWhileRunning(group(reply, task));
+    }
+
+    private static TaskGroup group(GetJobResponse reply, Task task) {
+        return reply.getJob().getSpec().getGroupsList().stream()
+                .filter(group -> group.getName().equals(task.getGroup()))
+                .findFirst()
+                .orElse(TaskGroup.getDefaultInstance());
+    }
+
+    private static boolean hasStarted(Task task) {
+        return task.getState() != TaskState.TASK_STATE_ALLOCATED && task.getState() != TaskState.TASK_STATE_STARTING;
+    }
+
+    /** A task has no output before it starts. Independent tasks, and those that have not joined a running gang, are not awaited. */
     private static boolean begun(GetJobResponse reply) {
         boolean running = reply.getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        return reply.getTasksList().stream().allMatch(task -> switch (task.getState()) {
-            case TASK_STATE_PENDING -> running;
-            case TASK_STATE_ALLOCATED, TASK_STATE_STARTING -> false;
-            default -> true;
-        });
+        return reply.getTasksList().stream()
+                .filter(task -> !GroupSize.independent(group(reply, task)))
+                .allMatch(task -> task.getState() == TaskState.TASK_STATE_PENDING ? running : hasStarted(task));
     }
 
     private static List<Task> chosen(TaskSelector choice, GetJobResponse reply) {

@@ -134,7 +134,7 @@ final class TaskOutput {
         }
     }
 
-    private static boolean isAbsent(SurestateException refusal) {
+    static boolean isAbsent(SurestateException refusal) {
         return refusal.code() == ErrorCode.ERROR_CODE_NOT_FOUND || refusal.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE;
     }
 

@@ -29,7 +29,9 @@ final class FrameworkDefaults {
             if (type == JobType.JOB_TYPE_AI_TRAINING) {
                 setDefault(group, "PYTHONUNBUFFERED", "1");
             }
-            if (framework.equals("pytorch") && spec.getGroupsCount() == 1 && !GroupSize.elastic(group.build())) {
+            if (framework.equals("pytorch")
+                    && spec.getGroupsCount() == 1
+                    && !GroupSize.changesWhileRunning(group.build())) {
                 torchrun(group);
             }
         }
@@ -41,7 +43,10 @@ final class FrameworkDefaults {
                 .filter(request -> request.getKind() == DeviceKind.DEVICE_KIND_GPU)
                 .mapToLong(DeviceRequest::getCount)
                 .sum();
-        setDefault(group, "PET_NPROC_PER_NODE", Long.toString(Math.max(1, gpus)));
+        boolean units = group.getResources().getDevicesList().stream()
+                .anyMatch(request -> request.getKind() == DeviceKind.DEVICE_KIND_GPU && request.getUnits() > 0);
+        // The servers put in the number once the task has its GPUs.
+        setDefault(group, "PET_NPROC_PER_NODE", units ? "gpu" : Long.toString(Math.max(1, gpus)));
         if (group.getCount() == 1) {
             setDefault(group, "PET_STANDALONE", "1");
         } else {

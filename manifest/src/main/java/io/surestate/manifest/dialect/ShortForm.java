@@ -2,6 +2,7 @@ package io.surestate.manifest.dialect;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobManifest;
@@ -11,6 +12,7 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ShortResources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.Topology;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +23,8 @@ import java.util.Set;
 final class ShortForm {
     /** The keys of a job that a service sets for its replicas. */
     static final Set<String> NOT_IN_TEMPLATE = Set.of("name", "tenant");
+
+    private static final int WHOLE_MILLI = 1_000;
 
     private ShortForm() {}
 
@@ -55,13 +59,18 @@ final class ShortForm {
         TaskGroup.Builder main =
                 manifest.getMain().toBuilder().setCount(manifest.getCount()).addAllCommand(manifest.getCommandList());
         if (manifest.hasResources()) {
-            main.setResources(resources(manifest.getResources()));
+            main.setResources(resources(errorPrefix, manifest.getResources()));
         }
         if (job.getSpec().getGroupsCount() > 0) {
             job.getSpecBuilder().getGroupsBuilderList().stream()
                     .filter(group -> group.getUpload().isEmpty())
                     .forEach(group -> group.setUpload(main.getUpload()));
-            main.clearUpload();
+            if (main.hasSetup()) {
+                job.getSpecBuilder().getGroupsBuilderList().stream()
+                        .filter(group -> !group.hasSetup())
+                        .forEach(group -> group.setSetup(main.getSetup()));
+            }
+            main.clearUpload().clearSetup();
         }
         Optional<FieldDescriptor> groupKey =
                 main.getAllFields().keySet().stream().findFirst();
@@ -69,6 +78,12 @@ final class ShortForm {
             if (job.getSpec().getGroupsCount() > 0) {
                 throw new ManifestException(
                         errorPrefix + groupKey.get().getJsonName() + ": beside groups (expected: inside a group)");
+            }
+            Topology topology = job.getSpec().getTopology();
+            if (!topology.getSpread().isEmpty() || topology.getSliceTasks() != 0) {
+                // Only a group can have these.
+                main.setTopology(topology);
+                job.getSpecBuilder().clearTopology();
             }
             job.getSpecBuilder()
                     .addGroups(main.setName("main").setCount(manifest.hasCount() ? manifest.getCount() : 1));
@@ -80,17 +95,26 @@ final class ShortForm {
         return job.build();
     }
 
-    private static Resources resources(ShortResources given) {
+    private static Resources resources(String errorPrefix, ShortResources given) {
         Resources.Builder resources = given.getAmounts().toBuilder();
         given.getAllFields().forEach((field, value) -> {
-            if (value instanceof Integer count) {
-                resources
-                        .addDevicesBuilder()
+            if (value instanceof Number number) {
+                resources.addDevices(devices(errorPrefix + "resources." + field.getName(), number.doubleValue())
                         .setKind(DeviceKind.valueOf(
-                                "DEVICE_KIND_" + field.getName().toUpperCase(Locale.ROOT)))
-                        .setCount(count);
+                                "DEVICE_KIND_" + field.getName().toUpperCase(Locale.ROOT))));
             }
         });
         return resources.build();
+    }
+
+    private static DeviceRequest.Builder devices(String field, double number) {
+        if (number == (int) number) {
+            return DeviceRequest.newBuilder().setCount((int) number);
+        }
+        if (number < 1.0 / WHOLE_MILLI || number > 1) {
+            throw new ManifestException(
+                    field + ": " + number + " (expected: a whole number, or a share of one from 0.001)");
+        }
+        return DeviceRequest.newBuilder().setCount(1).setShareMilli((int) Math.round(number * WHOLE_MILLI));
     }
 }

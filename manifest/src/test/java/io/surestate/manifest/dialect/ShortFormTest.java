@@ -25,6 +25,21 @@ class ShortFormTest {
     }
 
     @Test
+    void takesAShareOfAGpuAndTheTopologyOfAGroup() {
+        assertThat(read("{command: [x], count: 2, resources: {gpu: 0.5}, topology: {spread: node}}"))
+                .isEqualTo(read("""
+                        groups:
+                          - name: main
+                            count: 2
+                            command: [x]
+                            resources: {devices: [{kind: GPU, count: 1, share: 500m}]}
+                            topology: {spread: node}
+                        """));
+        assertThatThrownBy(() -> read("{command: x, resources: {gpu: 1.5}}"))
+                .hasMessageContaining("resources.gpu: 1.5 (expected: a whole number");
+    }
+
+    @Test
     void expandsToOneGroup() {
         assertThat(
                         read("{name: a, framework: PyTorch, resources: {gpu: 4, cpu: 16, memory: 256Gi}, command: python train.py, env: {PYTHONUNBUFFERED: ''}}")

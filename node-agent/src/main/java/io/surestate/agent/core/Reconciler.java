@@ -194,7 +194,7 @@ final class Reconciler {
 
     private static DesiredTask withGang(DesiredTask task, Map<String, Gang> gangs) {
         Gang gang = gangs.get(task.getAllocation().getTask().getJobUid());
-        return gang == null || !task.hasRank()
+        return gang == null || !task.hasRank() || task.hasGang()
                 ? task
                 : task.toBuilder().setGang(gang).build();
     }

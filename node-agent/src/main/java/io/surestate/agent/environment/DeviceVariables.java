@@ -1,11 +1,15 @@
 package io.surestate.agent.environment;
 
+import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Label;
 import io.surestate.manifest.dialect.EnumNames;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +47,18 @@ final class DeviceVariables {
         env.put("SURESTATE_BOUND_VARIABLES", String.join("|", bound));
         env.values().removeIf(String::isEmpty);
         return env;
+    }
+
+    /** Returns the least share that a task has of one of its GPUs, such as {@code 0.25} or {@code 1}. */
+    static Optional<String> gpuShare(Claim claim, GrantedDevices granted) {
+        List<Integer> gpus = held(granted, DeviceKind.DEVICE_KIND_GPU).stream()
+                .map(Device::getOrdinal)
+                .toList();
+        return claim.getDevicesList().stream()
+                .filter(share -> gpus.contains(share.getOrdinal()))
+                .map(DeviceShare::getMilli)
+                .min(Integer::compare)
+                .map(milli -> BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString());
     }
 
     private static List<Device> held(GrantedDevices granted, DeviceKind kind) {

@@ -1,5 +1,6 @@
 package io.surestate.agent.environment;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.PortRange;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Gang;
@@ -14,7 +15,14 @@ public final class RankVariables {
 
     public static Map<String, String> of(DesiredTask task, PortRange masterPorts) {
         Map<String, String> env = new LinkedHashMap<>();
-        if (task.hasRank() && task.hasGang()) {
+        if (GroupSize.independent(task.getGroup())) {
+            // Such tasks have no rendezvous, and Slurm's variables would make frameworks look for one.
+            int index = task.getAllocation().getTask().getIndex();
+            env.put("RANK", text(index));
+            env.put("WORLD_SIZE", text(Math.max(task.getGroup().getCount(), index + 1)));
+            env.put("LOCAL_RANK", "0");
+            env.put("LOCAL_WORLD_SIZE", "1");
+        } else if (task.hasRank() && task.hasGang()) {
             torch(env, task, masterPorts);
             SlurmVariables.addTo(env, task);
         }
@@ -49,7 +57,7 @@ public final class RankVariables {
         env.put("JAX_COORDINATOR_ADDRESS", (bareIpv6 ? "[" + host + "]" : host) + ":" + port);
     }
 
-    static String address(GangNode node) {
+    public static String address(GangNode node) {
         return node.getAddress().isEmpty() ? node.getName() : node.getAddress();
     }
 

@@ -74,6 +74,8 @@ public final class TaskEnvironment {
         });
         env.putAll(devices.environment());
         env.putAll(DeviceVariables.forSteps(devices));
+        DeviceVariables.gpuShare(task.getAllocation().getClaim(), devices)
+                .ifPresent(share -> env.put("SURESTATE_GPU_SHARE", share));
         env.put(ProcessTable.TOKEN, token);
         return env;
     }

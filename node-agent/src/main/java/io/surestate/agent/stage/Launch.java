@@ -118,6 +118,12 @@ public final class Launch {
         return changed;
     }
 
+    /** Does the same read-only, but the variable names a file in the directory, which the agent may replace. */
+    public void addFile(String variable, Path directory, String name, String inContainer) {
+        addDirectory(variable, directory, inContainer, true);
+        sharedVariables.merge(variable, "/" + name, String::concat);
+    }
+
     /** Returns the variables that name those directories. */
     public Map<String, String> variables() {
         return new LinkedHashMap<>(sharedVariables);

@@ -52,13 +52,12 @@ final class StagedTask {
                         .build()));
     }
 
-    /** Prepares the stages in order, up to the first that is not ready. Returns what the driver is to start; empty = it waits. */
+    /** Prepares the stages, of which the first is the backoff, in order, up to the first that is not ready. Returns what the driver is to start; empty = it waits. */
     Optional<DesiredTask> prepare(DesiredTask task, List<TaskStage> stages) {
         wait = Optional.empty();
-        if (!task.getStartError().isEmpty()) {
-            return Optional.of(task);
-        }
-        for (TaskStage stage : stages) {
+        // A task that is bound to fail needs nothing, but must not fail faster than its backoff allows.
+        boolean fails = !task.getStartError().isEmpty();
+        for (TaskStage stage : fails ? stages.subList(0, 1) : stages) {
             Preparation preparation = stage.prepare(task);
             if (preparation instanceof Preparation.Waiting waiting) {
                 waitIn(stage, waiting.what());
@@ -69,6 +68,9 @@ final class StagedTask {
                         .setStartErrorCode(failed.code().orElseGet(stage::failureCode))
                         .build());
             }
+        }
+        if (fails) {
+            return Optional.of(task);
         }
         DesiredTask complete = task;
         for (TaskStage stage : stages) {

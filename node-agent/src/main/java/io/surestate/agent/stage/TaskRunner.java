@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Takes each task of a node through the stages, to the driver, and back. A task is known from its first {@link #start} until
@@ -32,7 +33,8 @@ public final class TaskRunner {
 
     public TaskRunner(TaskDriver driver, List<TaskStage> stages) {
         this.driver = driver;
-        this.stages = List.copyOf(stages);
+        this.stages =
+                Stream.concat(Stream.of(new BackoffStage()), stages.stream()).toList();
     }
 
     /** Takes up the tasks of the previous agent process. Precedes all other calls; may block. */

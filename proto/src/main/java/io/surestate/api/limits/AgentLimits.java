@@ -122,4 +122,7 @@ public interface AgentLimits {
     static int withReserve(int limit) {
         return limit + Math.max(2, limit / 8);
     }
+
+    /** The peer lists in one desired state. */
+    int PEER_LIST_BYTES_MAX = 4 << 20;
 }

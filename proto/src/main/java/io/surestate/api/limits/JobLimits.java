@@ -59,6 +59,18 @@ public interface JobLimits {
     /** Attempts that node losses may cost one job before it fails. */
     int NODE_LOSSES_MAX = 1_000;
 
+    /** How often the tasks of one job may restart alone before it fails. */
+    int TASK_RESTARTS_MAX = 100_000;
+
+    /** The vendors of one group. */
+    int VENDORS_MAX = 8;
+
+    /** The attempts in a row that an independent task has if its job has no retries. */
+    int TASK_ATTEMPTS_DEFAULT = 8;
+
+    /** An independent task that has run for this long begins anew with its backoff and its retries. */
+    long TASK_STABLE_MILLIS = 60_000;
+
     /** Nodes on which a job failed that are remembered. */
     int FAILED_NODES_MAX = 16;
 

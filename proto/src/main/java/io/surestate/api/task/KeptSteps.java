@@ -1,5 +1,6 @@
 package io.surestate.api.task;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.CheckpointHistory;
 import io.surestate.api.v1.Job;
@@ -34,7 +35,7 @@ public record KeptSteps(List<Long> steps, boolean truncated) {
             }
         }
         List<KeptSteps> groups = job.getSpec().getGroupsList().stream()
-                .filter(group -> byGroup.containsKey(group.getName()))
+                .filter(group -> !GroupSize.independent(group) && byGroup.containsKey(group.getName()))
                 .map(group -> ofGroup(group, byGroup.getOrDefault(group.getName(), List.of())))
                 .toList();
         return groups.isEmpty() ? before : shared(groups, groups.size());

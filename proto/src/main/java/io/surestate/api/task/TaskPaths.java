@@ -45,6 +45,7 @@ public final class TaskPaths {
         group.getCommandList().stream().findFirst().filter(program -> onHost).ifPresent(paths::add);
         addContainer(paths, group.getImage(), group.getMountsList());
         group.getInitContainersList().forEach(init -> addContainer(paths, init.getImage(), init.getMountsList()));
+        group.getVendorsList().forEach(variant -> addContainer(paths, variant.getImage(), List.of()));
         group.getDataSetsList().forEach(dataSet -> paths.add(dataSet.getPath()));
         paths.addAll(group.getSetup().getFilesList());
         paths.removeIf(path -> !path.startsWith("/"));

@@ -4,6 +4,7 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Eviction;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFacts;
@@ -75,7 +76,10 @@ final class GrowthDelays {
         ClusterTime since = atLeast.values().stream().findFirst().orElse(now);
         atLeast.clear();
         history.possibleSince.put(size + gain, since);
-        if (!history.delayed || gain == 0) {
+        boolean addsIndependent = possible.stream()
+                .flatMap(gang -> gang.getPlacementsList().stream())
+                .anyMatch(task -> entry.isIndependent(task.getGroup()));
+        if (!history.delayed || gain == 0 || addsIndependent) {
             return now;
         }
         ClusterTime due = history.possibleSince.tailMap(size, false).entrySet().stream()
@@ -124,14 +128,16 @@ final class GrowthDelays {
     }
 
     private static int size(JobEntry entry) {
-        return entry.tasks().size()
-                - entry.count(TaskState.TASK_STATE_PENDING)
-                - entry.count(TaskState.TASK_STATE_STOPPING);
+        return (int) entry.gangTasks().stream()
+                .map(Task::getState)
+                .filter(state -> state != TaskState.TASK_STATE_PENDING && state != TaskState.TASK_STATE_STOPPING)
+                .count();
     }
 
-    /** A spare joins without a restart, and so does not count. */
+    /** Spares and independent tasks join without a restart, and so do not count. */
     private static int gain(JobEntry entry, GangPlacement placement) {
         return (int) placement.getPlacementsList().stream()
+                .filter(task -> !entry.isIndependent(task.getGroup()))
                 .filter(task -> !GroupSize.isSpare(entry.group(task.getGroup()).orElseThrow(), task.getIndex()))
                 .count();
     }

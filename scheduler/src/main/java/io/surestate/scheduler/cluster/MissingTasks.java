@@ -26,6 +26,7 @@ final class MissingTasks {
         added.ifPresent(gang ->
                 gang.getPlacementsList().forEach(one -> indexes(one.getGroup()).set(one.getIndex())));
         spec.getGroupsList().stream()
+                .filter(group -> !GroupSize.independent(group))
                 .filter(group ->
                         indexes(group.getName()).get(0, group.getCount()).cardinality() < GroupSize.min(group))
                 .forEach(group -> incomplete.put(group.getName(), group));

@@ -148,6 +148,7 @@ final class Phases {
                 open,
                 entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                         && !entry.job().getSpec().getHeld()
+                        && entry.finalTasks() == 0
                         && tenants.test(entry.job().getTenant())
                         && new GuaranteedQuota(tracker).hasRoomToGrow(entry.job()));
         return gangs.isEmpty()

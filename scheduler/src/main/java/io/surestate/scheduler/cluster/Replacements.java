@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.GangPlacement;
+import io.surestate.scheduler.cluster.claim.Claimant;
 import io.surestate.scheduler.cluster.claim.OpenNodes;
 import io.surestate.scheduler.cluster.job.ClusterTime;
 import io.surestate.scheduler.cluster.job.JobFailure;
@@ -11,7 +12,7 @@ import io.surestate.statemachine.state.value.PendingJob;
 import java.util.List;
 import java.util.Optional;
 
-/** Places the missing tasks of gangs that restart in place. Not thread-safe. */
+/** Places the missing tasks of gangs that restart in place, and of independent groups below their minimum. Not thread-safe. */
 final class Replacements {
     private final PassParts parts;
     private ClusterTime wakeAt = ClusterTime.NEVER;
@@ -31,7 +32,8 @@ final class Replacements {
         wakeAt = ClusterTime.NEVER;
         for (PendingJob next : state.growing()) {
             JobEntry entry = state.job(next.uid()).orElseThrow();
-            if (!entry.wantsReplacements() && !entry.wantsToMove()) {
+            boolean belowMinimum = entry.job().getStatus().getReplaceUntilMillis() != 0;
+            if (!entry.wantsReplacements() && !entry.wantsToMove() && !belowMinimum) {
                 continue;
             }
             ClusterTime due = parts.backoff().until(next.uid());
@@ -40,11 +42,22 @@ final class Replacements {
                 continue;
             }
             Optional<GangPlacement> placed = JobFailure.attribute(
-                    entry.job(), () -> new ReplacementSearch(parts.scheduler(), open, signals, entry).find());
+                    entry.job(),
+                    () -> belowMinimum
+                            ? restore(entry, open, signals)
+                            : new ReplacementSearch(parts.scheduler(), open, signals, entry).find());
             if (placed.isPresent()) {
                 return List.of(placed.get());
             }
         }
         return List.of();
+    }
+
+    private Optional<GangPlacement> restore(JobEntry entry, OpenNodes open, NodeSignals signals) {
+        parts.showFreeNodes(signals);
+        Claimant claimant =
+                Claimant.restoring(parts.tracker(), entry, open.calendar().now());
+        return open.place(parts.scheduler(), claimant, parts.tracker().usage().overlay())
+                .placement();
     }
 }

@@ -4,6 +4,7 @@ import io.surestate.api.Ranges;
 import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Replica;
+import io.surestate.api.v1.ReplicaBackoff;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
@@ -12,13 +13,15 @@ import io.surestate.api.v1.ServiceVersion;
 import io.surestate.statemachine.job.Tasks;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Keeps the backoff and the state of the rollout in the status of one service. Single use. */
+/** Keeps the backoffs and the state of the rollout in the status of one service. Single use. */
 final class RolloutProgress {
     private static final int BACKOFF_DOUBLINGS_MAX = 20;
 
     private final Service service;
     private final ServiceStatus.Builder status;
+    private final boolean ownBackoffs;
     private final long nowMillis;
     private boolean reverts;
 
@@ -30,7 +33,9 @@ final class RolloutProgress {
         FAILED
     }
 
-    RolloutProgress(Service service, ServiceStatus.Builder status, long nowMillis) {
+    /** @param ownBackoffs whether the cluster's feature level stores a backoff for each replica */
+    RolloutProgress(Service service, ServiceStatus.Builder status, boolean ownBackoffs, long nowMillis) {
+        this.ownBackoffs = ownBackoffs;
         this.service = service;
         this.status = status;
         this.nowMillis = nowMillis;
@@ -98,12 +103,18 @@ final class RolloutProgress {
         List<ObservedReplica> own = replicas.stream()
                 .filter(one -> one.replica().getVersion() == version)
                 .toList();
-        own.stream()
+        List<ObservedReplica> failed = own.stream()
                 .filter(one -> one.failure()
                         .filter(failure -> failure.blame() != ObservedReplica.Blame.NONE)
                         .isPresent())
+                .toList();
+        boolean recent = nowMillis - lastBackoffEnd(replicas) < ServiceLimits.BACKOFF_RESET_MILLIS;
+        if (ownBackoffs) {
+            backOff(failed);
+        }
+        failed.stream()
                 .max(Comparator.comparing(one -> one.failure().orElseThrow().blame()))
-                .ifPresent(one -> failed(one.replica(), one.failure().orElseThrow()));
+                .ifPresent(one -> failed(one.replica(), one.failure().orElseThrow(), recent));
         long timeout = service.getReadiness().getStartupTimeoutMillis();
         // The rollout fails if old replicas were stopped for a version of which no replica fits.
         if (canFallBack()
@@ -116,8 +127,52 @@ final class RolloutProgress {
         }
     }
 
-    private void failed(Replica replica, ObservedReplica.Failure failure) {
-        boolean recent = nowMillis - status.getBackoffUntilMillis() < ServiceLimits.BACKOFF_RESET_MILLIS;
+    private long lastBackoffEnd(List<ObservedReplica> replicas) {
+        return Stream.concat(
+                        status.getBackoffsList().stream(),
+                        replicas.stream().map(one -> one.replica().getBackoff()))
+                .mapToLong(ReplicaBackoff::getUntilMillis)
+                .reduce(status.getBackoffUntilMillis(), Math::max);
+    }
+
+    /** Adds a backoff for each of these replicas, and drops those that no replacement has needed. */
+    private void backOff(List<ObservedReplica> failed) {
+        Stream<ReplicaBackoff> added = failed.stream()
+                .map(one -> one.replica().getBackoff())
+                .map(before -> {
+                    boolean inRow = isRecent(before) || status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING;
+                    int failures = (inRow ? before.getFailures() : 0) + 1;
+                    return ReplicaBackoff.newBuilder()
+                            .setFailures(failures)
+                            .setUntilMillis(backoffEnd(failures))
+                            .build();
+                });
+        List<ReplicaBackoff> all = Stream.concat(
+                        status.getBackoffsList().stream().filter(this::isRecent), added)
+                .sorted(Comparator.comparingLong(ReplicaBackoff::getUntilMillis))
+                .toList();
+        status.clearBackoffs()
+                .addAllBackoffs(all.subList(Math.max(0, all.size() - Math.max(1, status.getDesired())), all.size()));
+    }
+
+    private boolean isRecent(ReplicaBackoff backoff) {
+        return nowMillis - backoff.getUntilMillis() < ServiceLimits.BACKOFF_RESET_MILLIS;
+    }
+
+    private long backoffEnd(int failures) {
+        long backoff = ServiceLimits.BACKOFF_MILLIS_MIN << Math.min(failures - 1, BACKOFF_DOUBLINGS_MAX);
+        return nowMillis + Math.min(backoff, ServiceLimits.BACKOFF_MILLIS_MAX);
+    }
+
+    /** Returns how many of so many missing replicas wait for no backoff. */
+    int due(int starts) {
+        long waiting = status.getBackoffsList().stream()
+                .filter(one -> nowMillis < one.getUntilMillis())
+                .count();
+        return nowMillis < status.getBackoffUntilMillis() ? 0 : (int) Math.max(0, starts - waiting);
+    }
+
+    private void failed(Replica replica, ObservedReplica.Failure failure, boolean recent) {
         // The attempts of a version that takes long to load are far apart.
         int failures =
                 (recent || status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING ? status.getFailures() : 0)
@@ -128,9 +183,10 @@ final class RolloutProgress {
             fallBack(replica, failure.message());
             return;
         }
-        long backoff = ServiceLimits.BACKOFF_MILLIS_MIN << Math.min(failures - 1, BACKOFF_DOUBLINGS_MAX);
-        status.setFailures(failures)
-                .setBackoffUntilMillis(nowMillis + Math.min(backoff, ServiceLimits.BACKOFF_MILLIS_MAX));
+        status.setFailures(failures);
+        if (!ownBackoffs) {
+            status.setBackoffUntilMillis(backoffEnd(failures));
+        }
         if (!hasFailed()) {
             recordFailure(replica, failure.message());
         }
@@ -143,7 +199,10 @@ final class RolloutProgress {
 
     private void fallBack(Replica replica, String reason) {
         recordFailure(replica, reason);
-        status.setRollout(RolloutState.ROLLOUT_STATE_FAILED).clearFailures().clearBackoffUntilMillis();
+        status.setRollout(RolloutState.ROLLOUT_STATE_FAILED)
+                .clearFailures()
+                .clearBackoffUntilMillis()
+                .clearBackoffs();
     }
 
     /** Completes the rollout if it is done, given the replicas that stay after this step and the number still to start. */

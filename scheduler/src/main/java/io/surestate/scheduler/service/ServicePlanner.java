@@ -9,6 +9,7 @@ import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.ServiceVersion;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.ReconcileService;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.query.ReadyReplicas;
 import java.util.ArrayList;
@@ -112,7 +113,8 @@ public final class ServicePlanner {
             VacatedNodes vacated,
             Demands demands,
             long nowMillis) {
-        RolloutProgress rollout = new RolloutProgress(service, status, nowMillis);
+        RolloutProgress rollout = new RolloutProgress(
+                service, status, vacated.state().meta().getFeatureLevel() >= FeatureLevels.REPLICA_BACKOFFS, nowMillis);
         rollout.startTrialIfDue();
         List<ObservedReplica> replicas = observed.stream().map(rollout::tried).toList();
         replicas.stream().filter(one -> one.job().isPresent()).forEach(one -> status.addReplicas(one.replica()));
@@ -131,8 +133,9 @@ public final class ServicePlanner {
                 nowMillis);
         choice.choose(replicas, vacated);
         rollout.completeIfDone(choice.staying(), choice.starts());
-        boolean backsOff = choice.starts() > 0 && nowMillis < status.getBackoffUntilMillis();
-        ServiceWaits.explain(service, choice, backsOff, one -> splits.split(vacated.state(), one), status);
+        int starts = rollout.due(choice.starts());
+        ServiceWaits.explain(
+                service, choice, starts < choice.starts(), one -> splits.split(vacated.state(), one), status);
         ReconcileService command = ReconcileService.newBuilder()
                 .setService(Services.key(service))
                 .setSeenRevision(service.getStatus().getRevision())
@@ -140,7 +143,7 @@ public final class ServicePlanner {
                 .setRevert(rollout.reverts())
                 .setConfirm(rollout.confirms(replicas))
                 .addAllStops(choice.stops())
-                .setSubmissions(backsOff ? 0 : Math.min(choice.starts(), submissionsMax(version)))
+                .setSubmissions(Math.min(starts, submissionsMax(version)))
                 .build();
         return new ServiceStep(
                 service,

@@ -49,7 +49,7 @@ public final class AutoSizer {
         if (spec.getDeadlineMillis() != 0) {
             return Optional.of("a deadline");
         }
-        if (spec.getGroupsList().stream().anyMatch(any -> GroupSize.elastic(any) || any.getSpares() > 0)) {
+        if (spec.getGroupsList().stream().anyMatch(any -> GroupSize.changesWhileRunning(any) || any.getSpares() > 0)) {
             return Optional.of("minCount or spares");
         }
         return group.getExclusive() ? Optional.of("exclusive") : Optional.empty();

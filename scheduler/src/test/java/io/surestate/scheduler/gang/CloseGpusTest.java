@@ -117,6 +117,34 @@ class CloseGpusTest {
     }
 
     @Example
+    void aJobWithVendorsTakesWhicheverOfThoseIsFree() {
+        oneOfEachVendor();
+        node("other", "Other", 4, "");
+        for (String name : List.of("a", "b", "c")) {
+            Job.Builder job = job("t", name, 1, 4, 0);
+            List.of("nvidia", "AMD")
+                    .forEach(vendor -> group(job).addVendorsBuilder().setName(vendor));
+            group(job).getTopologyBuilder().setMixedVendors(name.equals("c"));
+            cluster.run(job);
+        }
+
+        assertThat(List.of(cluster.nodesOf("a"), cluster.nodesOf("b")))
+                .containsExactlyInAnyOrder(List.of("amd"), List.of("nvidia"));
+        assertThat(cluster.reason("c")).startsWith("its GPUs must be of one of its vendors; with AMD");
+    }
+
+    @Example
+    void aJobWaitsOnAClusterWithoutItsVendors() {
+        node("amd", "AMD", 4, "");
+        Job.Builder job = job("t", "cuda", 1, 1, 0);
+        group(job).addVendorsBuilder().setName("NVIDIA");
+        cluster.run(job);
+
+        assertThat(cluster.runningNames()).isEmpty();
+        assertThat(cluster.reason("cuda")).contains("NVIDIA");
+    }
+
+    @Example
     void aJobCanAllowSeveralVendors() {
         oneOfEachVendor();
         Job.Builder mixed = job("t", "mixed", 2, 4, 0);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Divides a task group into what only its owner, admins and its nodes get, and the rest. Commands and variables are private, also those
- * of init containers and of the set-up. The rest keeps the {@linkplain BatchSupervisor#summary summary} of the command, and the {@linkplain
+ * of init containers, vendors and the set-up. The rest keeps the {@linkplain BatchSupervisor#summary summary} of the command, and the {@linkplain
  * JobFilters#PUBLIC_VARIABLES public variables}. Pure.
  */
 public final class PrivateParts {
@@ -28,6 +28,8 @@ public final class PrivateParts {
                 || !group.getSetup().getCommand().isEmpty()
                 || !group.getEnvList().stream().allMatch(PrivateParts::isPublic)
                 || !BatchSupervisor.summary(group).equals(group.getCommandList())
+                || group.getVendorsList().stream()
+                        .anyMatch(variant -> variant.getCommandCount() + variant.getEnvCount() > 0)
                 || group.getInitContainersList().stream()
                         .anyMatch(init -> init.getCommandCount() + init.getEnvCount() > 0);
     }
@@ -45,6 +47,9 @@ public final class PrivateParts {
         if (group.hasSetup()) {
             parts.getSetupBuilder().setCommand(group.getSetup().getCommand());
         }
+        group.getVendorsList()
+                .forEach(variant ->
+                        parts.addVendors(variant.toBuilder().clearName().clearImage()));
         return parts.build();
     }
 
@@ -60,6 +65,7 @@ public final class PrivateParts {
         if (rest.hasSetup()) {
             rest.getSetupBuilder().clearCommand();
         }
+        rest.getVendorsBuilderList().forEach(variant -> variant.clearCommand().clearEnv());
         return rest;
     }
 
@@ -76,6 +82,9 @@ public final class PrivateParts {
         }
         if (parts.hasSetup()) {
             whole.mergeSetup(parts.getSetup());
+        }
+        for (int i = 0; i < parts.getVendorsCount(); i++) {
+            whole.getVendorsBuilder(i).mergeFrom(parts.getVendors(i));
         }
         return whole.build();
     }

@@ -43,6 +43,15 @@ class PrivatePartsTest {
         if (random.nextInt(4) == 0) {
             group.getSetupBuilder().setCommand(SECRET).addFiles("lock");
         }
+        for (int i = random.nextInt(5) - 2; i > 0; i--) {
+            var variant = group.addVendorsBuilder().setName("vendor-" + i).setImage("image-" + i);
+            if (random.nextBoolean()) {
+                variant.addCommand(SECRET + i);
+            }
+            if (random.nextBoolean()) {
+                variant.addEnvBuilder().setName("A").setValue(SECRET);
+            }
+        }
         return group.build();
     }
 

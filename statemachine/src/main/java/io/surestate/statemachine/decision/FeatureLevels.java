@@ -409,6 +409,15 @@ public final class FeatureLevels {
     /** A job can start from a step of an earlier job, and its status has the directory of its checkpoints. */
     public static final int RESUMED_JOBS = 14;
 
+    /** A task that leaves an elastic gang raises only its own attempt. */
+    public static final int TASK_ATTEMPTS = 14;
+
+    /** Each replica of a service has its own backoff. */
+    public static final int REPLICA_BACKOFFS = 14;
+
+    /** A signal can go to some of a job's tasks. */
+    public static final int TASK_SIGNALS = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

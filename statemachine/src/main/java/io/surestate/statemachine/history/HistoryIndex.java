@@ -1,6 +1,7 @@
 package io.surestate.statemachine.history;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
@@ -104,7 +105,7 @@ public final class HistoryIndex {
     }
 
     private List<ByteString> add(Job job, List<Task> tasks, StoreBatch batch) {
-        Stream<JobTerm> nodes = job.getStatus().getAttempt() > 1
+        Stream<JobTerm> nodes = JobGates.hasRestarted(job)
                 ? Stream.empty()
                 : tasks.stream()
                         .map(Task::getNode)
@@ -181,7 +182,7 @@ public final class HistoryIndex {
 
     private List<Task> firstTasks(Job job) {
         List<Task> tasks = new ArrayList<>();
-        if (job.getStatus().getAttempt() <= 1) {
+        if (!JobGates.hasRestarted(job)) {
             store.scan(
                     Family.HISTORY,
                     HistoryRows.tasks(job.getUid()),

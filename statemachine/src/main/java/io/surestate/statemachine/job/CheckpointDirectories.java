@@ -80,7 +80,7 @@ final class CheckpointDirectories {
         if (!txn.hasLevel(FeatureLevels.CHECKPOINT_LOCATIONS) || !(spec.hasCheckpoint() || spec.hasSavesState())) {
             return List.of();
         }
-        return entry.tasks().stream()
+        return entry.gangTasks().stream()
                 // A task can report a checkpoint without ever having reported its start.
                 .filter(task -> task.getStartedMillis() != 0 || task.getCheckpointStep() > 0)
                 .flatMap(task -> of(txn, spec, task))

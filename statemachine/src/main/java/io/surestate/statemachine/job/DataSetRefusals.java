@@ -26,12 +26,16 @@ final class DataSetRefusals {
                 && task.getEndCode() == EndCode.END_CODE_DATA_SET_REFUSED;
     }
 
+    static boolean fitNowhere(StateTransaction txn, JobEntry entry, Task task) {
+        return DataSetRooms.of(txn.state())
+                .fitNowhere(
+                        DataSets.idsOf(entry.job(), entry.group(task.getGroup()).orElseThrow()));
+    }
+
     /** The node has reported the size before the task's end, or together with it. */
     static void refused(StateTransaction txn, JobEntry entry, Task task) {
         Job job = entry.job();
-        DataSetRooms rooms = DataSetRooms.of(txn.state());
-        List<String> ids = DataSets.idsOf(job, entry.group(task.getGroup()).orElseThrow());
-        boolean fitNowhere = rooms.fitNowhere(ids);
+        boolean fitNowhere = fitNowhere(txn, entry, task);
         if (!fitNowhere && ElasticMembership.canDoWithout(entry, task)) {
             SpareFailover.rejoin(txn, ElasticMembership.left(txn, task, task.getReason()), task.getNode());
             return;
@@ -49,7 +53,7 @@ final class DataSetRefusals {
                 task,
                 "did not start",
                 entry.tasks().size() == 1 ? decision : decision.within(job.getSpec()),
-                withoutRoom(rooms, entry, task));
+                withoutRoom(DataSetRooms.of(txn.state()), entry, task));
     }
 
     /** Returns the nodes of the gang that would refuse it too, so that a restart in place replaces them all at once. */

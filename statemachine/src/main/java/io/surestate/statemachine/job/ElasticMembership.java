@@ -32,12 +32,13 @@ public final class ElasticMembership {
                         >= GroupSize.min(group);
     }
 
-    /** Returns whether the group is elastic, and has no finished task whose work could not be redone. */
+    /** Returns whether the group is elastic, and has no finished task whose work could not be redone. Independent tasks share no work. */
     public static boolean canShrink(JobEntry entry, TaskGroup group) {
         return GroupSize.elastic(group)
-                && entry.tasks().stream()
-                        .filter(task -> task.getGroup().equals(group.getName()))
-                        .noneMatch(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED);
+                && (GroupSize.independent(group)
+                        || entry.tasks().stream()
+                                .filter(task -> task.getGroup().equals(group.getName()))
+                                .noneMatch(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED));
     }
 
     /** Returns whether a planned change may take this task from a gang that goes on. The other tasks meet at a group's first one. */
@@ -46,10 +47,10 @@ public final class ElasticMembership {
                 && !(txn.hasLevel(FeatureLevels.SAFE_SHRINKING) && includeFirst(entry, List.of(task), group -> true));
     }
 
-    /** Returns whether one of these tasks is the first of an elastic group that passes the test. */
+    /** Returns whether one of these tasks is the first of an elastic group of the gang that passes the test. */
     public static boolean includeFirst(JobEntry entry, List<Task> tasks, Predicate<TaskGroup> selected) {
         return entry.job().getSpec().getGroupsList().stream()
-                .filter(group -> GroupSize.elastic(group) && selected.test(group))
+                .filter(group -> GroupSize.elastic(group) && !GroupSize.independent(group) && selected.test(group))
                 .flatMap(group -> staying(entry, group).stream().limit(1))
                 .anyMatch(first -> tasks.stream()
                         .anyMatch(task -> task.getIndex() == first.getIndex()
@@ -79,7 +80,8 @@ public final class ElasticMembership {
         JobEdit edit = edit(txn, task);
         edit.job().setGeneration(edit.job().getGeneration() + 1);
         edit.commit();
-        if (txn.hasLevel(excusedFrom)) {
+        if (txn.hasLevel(excusedFrom)
+                && !txn.state().job(task.getJobUid()).orElseThrow().isIndependent(task.getGroup())) {
             JobEdit excuse = edit(txn, task);
             excuse.status().setPreemptedUntilMillis(txn.timeMillis() + JobLimits.FAILURE_AFTER_PREEMPTION_MILLIS_MAX);
             excuse.commit();
@@ -89,10 +91,15 @@ public final class ElasticMembership {
     /** Removes an ended task from the gang and returns its next attempt, which may join later. */
     static Task left(StateTransaction txn, Task over, String reason) {
         JobEdit edit = edit(txn, over);
-        int attempt = edit.status().getAttempt() + 1;
+        boolean ownAttempts = txn.hasLevel(FeatureLevels.TASK_ATTEMPTS);
+        int attempt = (ownAttempts ? over.getAttempt() : edit.status().getAttempt()) + 1;
         edit.event(JobEventKind.JOB_EVENT_KIND_LEFT, over, reason);
         edit.job().setGeneration(edit.job().getGeneration() + 1);
-        edit.status().setAttempt(attempt);
+        if (ownAttempts) {
+            edit.status().setTaskRestarts(edit.status().getTaskRestarts() + 1);
+        } else {
+            edit.status().setAttempt(attempt);
+        }
         BrokenSlices.watch(txn, edit, over);
         edit.commit();
         txn.add(new Change.TaskArchived(over));

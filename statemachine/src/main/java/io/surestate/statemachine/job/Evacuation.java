@@ -33,6 +33,7 @@ public final class Evacuation {
         String uid = tasks.get(0).getJobUid();
         JobEntry entry = entry(txn, uid);
         if (!JobTransition.EVICT.isAllowedFor(entry.job())) {
+            IndependentTasks.evictDuringRestart(txn, entry, tasks, reason);
             return;
         }
         boolean mustRestart = txn.hasLevel(FeatureLevels.FIRST_TASK_STAYS)

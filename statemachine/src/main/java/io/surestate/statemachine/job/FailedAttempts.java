@@ -1,6 +1,8 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.Terminations;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
@@ -85,15 +87,27 @@ public final class FailedAttempts {
         if (decision.retries()) {
             long backoff =
                     Backoff.millis(txn, job.getUid(), retry, edit.status().build());
+            // Independent tasks keep the job's resources through the backoff, which is therefore short.
+            backoff = GroupSize.hasIndependent(job.getSpec())
+                    ? Math.min(backoff, JobLimits.IN_PLACE_BACKOFF_MILLIS_MAX)
+                    : backoff;
             edit.status().setNotBeforeMillis(txn.timeMillis() + backoff).setReason(cause);
         } else {
             edit.status().setReason(Tasks.cut(decision.reason(cause)));
         }
         edit.commit();
-        Gang.stop(txn, job.getUid(), cause);
-        if (decision.retries()) {
-            var _ = InPlaceRestart.begin(txn, job.getUid(), suspects);
+        var _ = stop(txn, job.getUid(), cause, decision, suspects);
+    }
+
+    /** Stops the gang, and returns whether it restarts in place. Only then do the independent tasks run on. */
+    private static boolean stop(
+            StateTransaction txn, String uid, String cause, RetryDecision decision, Collection<String> suspects) {
+        Gang.stopGang(txn, uid, cause);
+        boolean inPlace = decision.retries() && InPlaceRestart.begin(txn, uid, suspects);
+        if (!inPlace) {
+            Gang.stop(txn, uid, cause);
         }
+        return inPlace;
     }
 
     /** Ends an attempt whose job the edit has given a larger size, because a learned size may be to blame. */
@@ -142,13 +156,12 @@ public final class FailedAttempts {
                 .setNotBeforeMillis(0)
                 .setReason(Tasks.cut(decision.reason(cause + ": " + task.getReason())));
         edit.commit();
-        Gang.stop(txn, task.getJobUid(), cause);
-        if (decision.retries() && !InPlaceRestart.begin(txn, task.getJobUid(), suspects)) {
+        if (!stop(txn, task.getJobUid(), cause, decision, suspects) && decision.retries()) {
             var _ = SpareFailover.nominate(txn, task.getJobUid(), running -> false);
         }
     }
 
-    private static String ending(Task task) {
+    static String ending(Task task) {
         String how = task.getSignal() != 0 ? "signal " + task.getSignal() : "exit code " + task.getExitCode();
         return Tasks.cut(task.getReason().isEmpty() ? how : task.getReason());
     }

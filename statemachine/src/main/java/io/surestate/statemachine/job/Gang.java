@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.task.KeptSteps;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Checkpoint;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
@@ -17,9 +18,12 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.failure.Backoff;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.JobState;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * Decides what happens to a job when its tasks start, end or must stop. The tasks of a job form a gang, which starts
+ * Decides what happens to a job when its tasks start, end or must stop. The tasks of a job, except for
+ * {@link IndependentTasks}, form a gang, which starts
  * together and fails together. This class runs during apply.
  *
  * <p>These rules always hold:
@@ -47,8 +51,12 @@ public final class Gang {
      * @param denied whether the node's configuration does not permit the task
      * @param tail is the end of its output, if its agent has reported that
      */
-    void ended(StateTransaction txn, Task task, boolean denied, StoredOutput tail) {
-        ended(txn, task, denied, tail, task.getState() == TaskState.TASK_STATE_LOST);
+    void ended(StateTransaction txn, Task task, Allocation had, boolean denied, StoredOutput tail) {
+        if (IndependentTasks.goesOn(entry(txn, task.getJobUid()), task)) {
+            IndependentTasks.ended(txn, task, Optional.of(had), denied, tail);
+        } else {
+            ended(txn, task, denied, tail, task.getState() == TaskState.TASK_STATE_LOST);
+        }
     }
 
     /** @param lost whether the gang must do without the task's place on its node */
@@ -70,7 +78,12 @@ public final class Gang {
 
     /** Handles a task whose node is gone, also if its program had exited before. */
     void endedWithNode(StateTransaction txn, Task task) {
-        ended(txn, task, false, StoredOutput.getDefaultInstance(), true);
+        if (IndependentTasks.goesOn(entry(txn, task.getJobUid()), task)) {
+            NodeWaits.end(txn, entry(txn, task.getJobUid()).job(), task.getNode());
+            IndependentTasks.ended(txn, task, Optional.empty(), false, StoredOutput.getDefaultInstance());
+        } else {
+            ended(txn, task, false, StoredOutput.getDefaultInstance(), true);
+        }
     }
 
     /** Records a start that came in the same command as a failure, after which the job no longer runs. */
@@ -124,6 +137,10 @@ public final class Gang {
         if (starts) {
             started(txn, entry);
         }
+        if (entry.allFinal() && !entry.hasGang() && entry.job().getStatus().getReplaceUntilMillis() != 0) {
+            // Nothing runs that could wait for the missing tasks.
+            IndependentTasks.requeue(txn, uid);
+        }
         if (entry.allFinal()) {
             PrologFailures.attemptEnded(txn, entry);
             if (!LateSuccess.concludes(txn, entry(txn, uid))) {
@@ -140,8 +157,9 @@ public final class Gang {
     /** Whether only the release of tasks that have exited keeps a running job from succeeding. */
     private static boolean hasSucceeded(JobEntry entry) {
         return JobTransition.COMPLETE.isAllowedFor(entry.job())
+                && entry.hasGang()
                 && entry.allStarted()
-                && entry.tasks().stream()
+                && entry.gangTasks().stream()
                         .allMatch(task -> task.getExitState() == TaskState.TASK_STATE_SUCCEEDED
                                 || task.getState() == TaskState.TASK_STATE_SUCCEEDED
                                 || task.getState() == TaskState.TASK_STATE_PENDING);
@@ -149,6 +167,12 @@ public final class Gang {
 
     /** Stops running tasks, ends pending ones and withdraws nominations. */
     public void terminate(StateTransaction txn, String uid, String reason) {
+        abandon(txn, uid, reason);
+        settle(txn, uid, true);
+    }
+
+    /** Does the same for a caller that settles the job afterwards. */
+    static void abandon(StateTransaction txn, String uid, String reason) {
         JobAllocations.release(txn, uid, reason);
         for (Task task : entry(txn, uid).tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
@@ -156,7 +180,6 @@ public final class Gang {
             }
         }
         stop(txn, uid, reason);
-        settle(txn, uid, true);
     }
 
     /** Finishes the job at once. Its allocations count until their agents confirm the release. */
@@ -179,6 +202,7 @@ public final class Gang {
         JobEntry entry = entry(txn, allocation.getJobUid());
         Task task = entry.task(allocation.getGroup(), allocation.getIndex()).orElseThrow();
         if (!JobTransition.EVICT.isAllowedFor(entry.job())) {
+            IndependentTasks.evictDuringRestart(txn, entry, List.of(task), reason);
             return;
         }
         if (ElasticMembership.mayLeave(txn, entry, task)) {
@@ -220,6 +244,11 @@ public final class Gang {
         for (Task task : entry(txn, uid).tasks()) {
             Tasks.stop(txn, task, reason);
         }
+    }
+
+    /** Stops all tasks but the independent ones. */
+    static void stopGang(StateTransaction txn, String uid, String reason) {
+        entry(txn, uid).gangTasks().forEach(task -> Tasks.stop(txn, task, reason));
     }
 
     /** A member that has a later step lacks this one, unless it lists it or has more steps than it can list. */

@@ -39,6 +39,14 @@ public final class GangEnd {
                 .setNotBeforeMillis(0)
                 .setFinishedMillis(txn.timestampMillis());
         endRun(txn, edit, entry.tasks(), phase == JobPhase.JOB_PHASE_SUCCEEDED);
+        if (edit.status().getTaskRestarts() > 0) {
+            edit.status()
+                    .clearReplaceUntilMillis()
+                    .setHighestTaskAttempt(entry.tasks().stream()
+                            .mapToInt(Task::getAttempt)
+                            .max()
+                            .orElse(0));
+        }
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
             edit.terminate(EndCode.END_CODE_COMPLETED);
@@ -60,14 +68,18 @@ public final class GangEnd {
     /** Archives the attempt's tasks; the gang waits for its nominated allocations or is requeued. */
     void nextAttempt(StateTransaction txn, JobEntry entry, long notBeforeMillis) {
         Job job = entry.job();
-        int attempt = job.getStatus().getAttempt() + 1;
+        // A gang whose restart in place was given up is at its next attempt already.
+        boolean ran = !entry.hasGang() || entry.finalTasks() > 0;
+        int attempt = job.getStatus().getAttempt() + (ran ? 1 : 0);
+        boolean inPlace = entry.state().restartsInPlace();
         boolean nominatedSlots = !HeldJobs.blocksRestart(txn, job)
                 && !txn.state().nominatedFor(job.getUid()).isEmpty();
-        for (Task task : entry.tasks()) {
+        for (Task task : inPlace ? entry.gangTasks() : entry.tasks()) {
             if (task.getState() != TaskState.TASK_STATE_PENDING) {
                 txn.add(new Change.TaskArchived(task));
             }
-            Task.Builder next = Tasks.pending(job.getUid(), task.getGroup(), task.getIndex(), attempt)
+            Task.Builder next = Tasks.pending(
+                            job.getUid(), task.getGroup(), task.getIndex(), Tasks.nextAttempt(entry, task, attempt))
                     .setSeniority(nominatedSlots ? Seniorities.of(txn, task) : "");
             txn.put(LateSuccess.remember(txn, entry, task, next));
         }
@@ -82,7 +94,19 @@ public final class GangEnd {
                 .setAttempt(attempt)
                 .setPlannedStop(false)
                 .clearPreemptedUntilMillis()
-                .setNotBeforeMillis(notBeforeMillis);
+                .setNotBeforeMillis(ran ? notBeforeMillis : 0);
+        if (ran) {
+            recordRestart(txn, entry, edit);
+        }
+        edit.commit();
+        if (inPlace && entry.hasIndependent()) {
+            // Without a nomination, nothing else would begin the wait for replacements.
+            InPlaceRestart.review(txn, job.getUid(), nomination -> false);
+        }
+    }
+
+    private static void recordRestart(StateTransaction txn, JobEntry entry, JobEdit edit) {
+        Job job = entry.job();
         InPlaceRestart.offerMove(txn, entry, edit);
         endRun(txn, edit, entry.tasks(), false);
         if (txn.hasLevel(FeatureLevels.EARLIER_ATTEMPTS)) {
@@ -98,7 +122,6 @@ public final class GangEnd {
                                 : job.getStatus().getCheckpointHistory().getGivenUpStep() > 0
                                         ? "starts afresh"
                                         : "starts afresh, no checkpoint was committed");
-        edit.commit();
     }
 
     /** The job's age bounds the result, since an attempt that began below feature level 9 has no start in cluster time. */

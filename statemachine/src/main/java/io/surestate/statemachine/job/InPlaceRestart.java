@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Keeps the allocations of a failed gang with checkpoints or saved state, as nominations for its next attempt. They are bound once every old task
+ * Keeps the allocations of a failed gang with checkpoints, saved state or independent tasks beside it, as nominations for its next attempt. They are bound once every old task
  * is released, the backoff is over, and spares or the scheduler have replaced what is lost or suspect.
  */
 public final class InPlaceRestart {
@@ -69,7 +69,7 @@ public final class InPlaceRestart {
         Set<String> kept = new TreeSet<>();
         txn.state().nominatedFor(uid).forEach(nomination -> kept.add(nomination.getNode()));
         Set<String> replaced = new TreeSet<>();
-        for (Task task : before.tasks()) {
+        for (Task task : before.gangTasks()) {
             if (suspects.contains(task.getNode())) {
                 replaced.add(task.getNode() + " (suspect)");
             } else if (!task.getNode().isEmpty() && !task.getLeaving() && !kept.contains(task.getNode())) {
@@ -86,7 +86,7 @@ public final class InPlaceRestart {
     }
 
     private static void keep(StateTransaction txn, JobEntry entry, Map<String, Allocation> released) {
-        for (Task task : entry.tasks()) {
+        for (Task task : entry.gangTasks()) {
             if (task.getState() != TaskState.TASK_STATE_LOST && !task.getLeaving()) {
                 txn.state()
                         .allocation(task.getNode(), task.getAllocationId())
@@ -130,7 +130,7 @@ public final class InPlaceRestart {
 
     /** An external scheduler places each attempt itself. */
     public static boolean isEnabled(JobSpec spec) {
-        return (spec.hasCheckpoint() || spec.hasSavesState())
+        return (spec.hasCheckpoint() || spec.hasSavesState() || GroupSize.hasIndependent(spec))
                 && (spec.getScheduler().isEmpty() || spec.getScheduler().equals(Names.SCHEDULER_DEFAULT));
     }
 
@@ -145,7 +145,7 @@ public final class InPlaceRestart {
         return released;
     }
 
-    private static boolean isUsable(StateTransaction txn, JobEntry entry, Allocation allocation) {
+    static boolean isUsable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         return SpareFailover.usable(txn, entry, allocation)
                 && !ReservedNodes.isClosed(txn, entry.job(), allocation.getNode());
     }
@@ -178,6 +178,9 @@ public final class InPlaceRestart {
         int missing = 0;
         boolean replaceable = true;
         for (TaskGroup group : entry.job().getSpec().getGroupsList()) {
+            if (GroupSize.independent(group)) {
+                continue;
+            }
             int lacks = complete(txn, entry, group);
             while (txn.hasLevel(FeatureLevels.MOVED_SLICES) && releaseBrokenSlices(txn, entry, group)) {
                 lacks = complete(txn, entry, group);
@@ -185,7 +188,7 @@ public final class InPlaceRestart {
             missing += lacks;
             replaceable &= brokenSlices(txn, uid, group).isEmpty();
         }
-        if (txn.state().nominatedFor(uid).isEmpty()
+        if ((txn.state().nominatedFor(uid).isEmpty() && !entry.runsIndependent())
                 || !replaceable
                 || entry.job().getSpec().getHeld()) {
             JobAllocations.withdraw(txn, uid, "the gang cannot restart in place");

@@ -15,12 +15,14 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.query.JobClassLookup;
+import io.surestate.statemachine.state.value.JobState;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -99,9 +101,9 @@ public final class JobAllocations {
                 .ifPresentOrElse(task -> bind(txn, task, allocation), () -> keepSpare(txn, allocation)));
         boolean grows = runs(entry.job());
         if (grows) {
-            NamedPorts.atJoin(txn, entry.job(), allocations);
+            NamedPorts.atJoin(txn, entry, allocations);
         } else {
-            NamedPorts.atStart(txn, entry.job(), allocations);
+            NamedPorts.atStart(txn, entry, allocations);
             Seniorities.forget(txn, entry.job().getUid());
         }
         JobEdit edit = new JobEdit(txn, entry.job());
@@ -217,7 +219,9 @@ public final class JobAllocations {
         release(txn, uid, reason);
         JobEntry entry = txn.state().job(uid).orElseThrow();
         JobEdit edit = new JobEdit(txn, entry.job());
-        if (JobTransition.WITHDRAW.isAllowedFor(entry.job())) {
+        boolean hasIndependent = entry.state().restartsInPlace()
+                && entry.independentTasks().stream().anyMatch(task -> task.getState() != TaskState.TASK_STATE_PENDING);
+        if (JobTransition.WITHDRAW.isAllowedFor(entry.job()) && !hasIndependent) {
             releaseSpares(txn, uid, reason);
             Seniorities.forget(txn, uid);
             edit.transition(JobTransition.WITHDRAW).setReason("");
@@ -226,6 +230,13 @@ public final class JobAllocations {
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, Tasks.cut(reason));
         edit.commit();
+        if (hasIndependent) {
+            Gang.stop(txn, uid, reason);
+            JobEntry stopping = txn.state().job(uid).orElseThrow();
+            if (entry.state() == JobState.NOMINATED_IN_PLACE && stopping.allFinal()) {
+                new GangEnd().nextAttempt(txn, stopping, 0);
+            }
+        }
     }
 
     /** Releases the allocations without changing the job. */

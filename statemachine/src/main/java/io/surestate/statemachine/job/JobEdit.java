@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /** Pending changes to a job and its events, within a state transaction. */
 public final class JobEdit {
-    /** Caps the events of checkpoints, signals and updates, so that they cannot crowd out lifecycle events. */
+    /** Caps the events of checkpoints, signals, updates and independent tasks, so that they cannot crowd out lifecycle events. */
     private static final int CHECKPOINT_EVENTS_MAX = JobLimits.JOB_EVENTS_MAX / 2;
 
     private final StateTransaction txn;
@@ -90,11 +90,18 @@ public final class JobEdit {
 
     /** Adds the event of the task whose failure ends the attempt. */
     void taskFailed(Task task, String message, StoredOutput tail) {
-        JobEvent.Builder event = JobEvent.newBuilder();
-        if (txn.hasLevel(FeatureLevels.OUTPUT_TAILS) && !tail.getData().isEmpty()) {
-            event.setOutputTail(tail);
-        }
-        event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, message, event);
+        event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, message, withTail(tail));
+    }
+
+    /** Adds the event of an independent task that starts again. It leaves the job's run as it is. */
+    void taskRestarted(Task ended, String message, StoredOutput tail) {
+        event(JobEventKind.JOB_EVENT_KIND_TASK_RESTARTED, ended, message, withTail(tail));
+    }
+
+    private JobEvent.Builder withTail(StoredOutput tail) {
+        boolean kept =
+                txn.hasLevel(FeatureLevels.OUTPUT_TAILS) && !tail.getData().isEmpty();
+        return kept ? JobEvent.newBuilder().setOutputTail(tail) : JobEvent.newBuilder();
     }
 
     /** Adds the event of a stall. */
@@ -134,7 +141,11 @@ public final class JobEdit {
                 .setRevision(txn.index())
                 .setTimeMillis(txn.wallMillis())
                 .setKind(kind)
-                .setAttempt(status().getAttempt())
+                .setAttempt(
+                        txn.hasLevel(FeatureLevels.TASK_ATTEMPTS)
+                                        && !task.getGroup().isEmpty()
+                                ? task.getAttempt()
+                                : status().getAttempt())
                 .setTask(task.getGroup().isEmpty() ? "" : Tasks.label(task))
                 .setNode(task.getNode())
                 .setPrincipal(isRequested(kind) ? txn.actingPrincipal() : "")
@@ -156,6 +167,10 @@ public final class JobEdit {
         if (txn.hasLevel(FeatureLevels.STATED_REQUESTS)) {
             StatedRequests.noteRelease(txn, job);
         }
+        txn.state()
+                .job(job.getUid())
+                .filter(JobEntry::hasIndependent)
+                .ifPresent(entry -> IndependentTasks.watchMinimum(txn, entry, status()));
         Job done = job.setRevision(txn.index()).build();
         WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobPut(done));
@@ -231,8 +246,10 @@ public final class JobEdit {
 
     private static int most(JobEventKind kind) {
         return switch (kind) {
-            case JOB_EVENT_KIND_CHECKPOINT_COMMITTED, JOB_EVENT_KIND_SIGNALLED, JOB_EVENT_KIND_UPDATED ->
-                CHECKPOINT_EVENTS_MAX;
+            case JOB_EVENT_KIND_CHECKPOINT_COMMITTED,
+                    JOB_EVENT_KIND_SIGNALLED,
+                    JOB_EVENT_KIND_UPDATED,
+                    JOB_EVENT_KIND_TASK_RESTARTED -> CHECKPOINT_EVENTS_MAX;
             case JOB_EVENT_KIND_SUCCEEDED, JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED -> Integer.MAX_VALUE;
             default -> JobLimits.JOB_EVENTS_MAX;
         };

@@ -7,17 +7,19 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.stream.LongStream;
 
 /**
  * When a live job's timers are due, in cluster time. The first two depend on the wall clock.
  */
-public record JobTimers(long notBefore, long deadline, long timeLimit, long restart, long brokenSlices) {
+public record JobTimers(
+        long notBefore, long deadline, long timeLimit, long restart, long brokenSlices, long belowMinimum) {
     public static final long NEVER = Long.MAX_VALUE;
 
     public static JobTimers of(Job job, ClusterMeta meta) {
         JobStatus status = job.getStatus();
         if (isEnding(job) || JobGates.isRemote(job)) {
-            return new JobTimers(NEVER, NEVER, NEVER, NEVER, NEVER);
+            return new JobTimers(NEVER, NEVER, NEVER, NEVER, NEVER, NEVER);
         }
         boolean limited = status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0;
         return new JobTimers(
@@ -25,7 +27,8 @@ public record JobTimers(long notBefore, long deadline, long timeLimit, long rest
                 deadline(job, meta),
                 limited ? status.getExpiresMillis() : NEVER,
                 InPlaceRestart.dueMillis(job),
-                BrokenSlices.dueMillis(job));
+                BrokenSlices.dueMillis(job),
+                status.getReplaceUntilMillis() == 0 ? NEVER : status.getReplaceUntilMillis());
     }
 
     private static long deadline(Job job, ClusterMeta meta) {
@@ -54,6 +57,7 @@ public record JobTimers(long notBefore, long deadline, long timeLimit, long rest
     }
 
     public long earliest() {
-        return Math.min(Math.min(notBefore, Math.min(restart, brokenSlices)), Math.min(deadline, timeLimit));
+        return LongStream.of(notBefore, deadline, timeLimit, restart, brokenSlices, belowMinimum)
+                .reduce(NEVER, Math::min);
     }
 }

@@ -48,11 +48,11 @@ public enum JobTransition {
     REQUEUE_FINISHED(EnumSet.of(SUCCEEDED, FAILED, CANCELLED), PENDING),
     /** A restart in place begins. */
     KEEP_ALLOCATIONS(EnumSet.of(RESTARTING), RESTARTING_IN_PLACE),
-    /** A restart in place is abandoned while the old tasks are still stopping. */
-    DROP_ALLOCATIONS(EnumSet.of(RESTARTING_IN_PLACE), RESTARTING),
+    /** A restart in place is abandoned while the old tasks are still stopping, or independent tasks have yet to stop. */
+    DROP_ALLOCATIONS(EnumSet.of(RESTARTING_IN_PLACE, NOMINATED_IN_PLACE), RESTARTING),
 
     /** The attempt has failed, and the job gets no other. */
-    GIVE_UP(EnumSet.of(RUNNING), FAILING),
+    GIVE_UP(EnumSet.of(RUNNING, RESTARTING_IN_PLACE, NOMINATED_IN_PLACE), FAILING),
     /** The job has reached its deadline or its time limit. */
     EXPIRE(EnumSet.of(PENDING, NOMINATED, NOMINATED_IN_PLACE, RUNNING, RESTARTING, RESTARTING_IN_PLACE), FAILING),
     /** The job is cancelled in any live state. A second cancel can force the first. */
@@ -68,6 +68,9 @@ public enum JobTransition {
 
     /** The programs of an interrupted attempt turn out to have succeeded. */
     SUCCEED_LATE(EnumSet.of(PENDING, RESTARTING, FAILING), SUCCEEDED),
+
+    /** The same, while independent tasks have yet to stop. */
+    COMPLETE_LATE(EnumSet.of(RESTARTING_IN_PLACE, NOMINATED_IN_PLACE), COMPLETING),
 
     // An array mirrors its elements, and a job that was sent to another region mirrors its copy there.
     MIRROR_PENDING(EnumSet.of(PENDING, RUNNING), PENDING),

@@ -25,7 +25,7 @@ final class LateSuccess {
         if (!txn.hasLevel(FeatureLevels.LATE_EXITS) || !isInterrupted(entry)) {
             return false;
         }
-        List<Task> ran = entry.tasks().stream()
+        List<Task> ran = entry.gangTasks().stream()
                 .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving())
                 .toList();
         if (!isDone(entry, ran, task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)) {
@@ -40,7 +40,8 @@ final class LateSuccess {
         if (txn.hasLevel(FeatureLevels.LATE_EXITS)
                 && lostNode(entry)
                 && !ended.getNode().isEmpty()
-                && !ended.getLeaving()) {
+                && !ended.getLeaving()
+                && !entry.isIndependent(ended.getGroup())) {
             next.getEarlierRunBuilder()
                     .setNode(ended.getNode())
                     .setAllocationId(ended.getAllocationId())
@@ -120,6 +121,12 @@ final class LateSuccess {
     }
 
     private static void finish(StateTransaction txn, JobEntry entry) {
+        if (entry.hasIndependent() && (entry.runsIndependent() || entry.state().restartsInPlace())) {
+            JobEdit edit = new JobEdit(txn, entry.job());
+            edit.transition(JobTransition.COMPLETE_LATE).setNotBeforeMillis(0);
+            new Gang().terminate(txn, edit.commit().getUid(), "the gang has succeeded");
+            return;
+        }
         if (!JobTransition.SUCCEED_LATE.isAllowedFor(entry.job())) {
             JobAllocations.withdraw(txn, entry.job().getUid(), "the job has succeeded");
         }

@@ -66,7 +66,7 @@ final class MasterPorts {
             Optional<JobEntry> job = state.job(task.getJobUid());
             boolean listensHere = job.flatMap(MasterPorts::rankZero)
                     .map(master -> master.getNode().equals(allocation.getNode()))
-                    .orElse(true);
+                    .orElse(job.filter(JobEntry::hasIndependent).isEmpty());
             if (listensHere) {
                 int reserved = job.map(entry -> entry.job().getStatus().getMasterPort())
                         .orElse(0);
@@ -78,7 +78,9 @@ final class MasterPorts {
 
     private static Optional<Task> rankZero(JobEntry job) {
         for (Task task : job.tasks()) {
-            if (task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving()) {
+            if (task.getState() != TaskState.TASK_STATE_PENDING
+                    && !task.getLeaving()
+                    && !job.isIndependent(task.getGroup())) {
                 return Optional.of(task);
             }
         }

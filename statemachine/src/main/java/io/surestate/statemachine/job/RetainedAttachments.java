@@ -90,7 +90,8 @@ public final class RetainedAttachments {
     private static boolean isRetained(ClusterState state, Allocation allocation) {
         return allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND
                 ? state.job(allocation.getTask().getJobUid())
-                        .filter(entry -> InPlaceRestart.isEnabled(entry.job().getSpec()))
+                        .filter(entry -> InPlaceRestart.isEnabled(entry.job().getSpec())
+                                && !entry.isIndependent(allocation.getTask().getGroup()))
                         .isPresent()
                 : hasSuccessor(state, allocation);
     }

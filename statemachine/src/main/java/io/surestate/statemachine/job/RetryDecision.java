@@ -15,6 +15,8 @@ enum RetryDecision {
     TOO_MANY_IGNORED_FAILURES("too many failures that were ignored"),
     TOO_MANY_NODE_LOSSES("too many losses"),
     NO_ROOM("no node can hold its data sets"),
+    BELOW_MINIMUM("no attempt is left, and its group is below its minimum without it"),
+    TOO_MANY_TASK_RESTARTS("too many restarts of single tasks"),
     NO_REQUEUE("noRequeue forbids another start"),
     ARRAY_HAS_SUCCEEDED("another element has succeeded");
 

@@ -153,7 +153,8 @@ public final class Rollbacks {
                 && status.getNotBeforeMillis() != 0
                 && FailureClass.of(entry.job().getSpec().getRetry(), end.getExitCode(), end.getSignal())
                         == FailureClass.COUNTS
-                && entry.tasks().stream()
+                && status.getAttempt() > status.getCheckpoint().getAttempt()
+                && entry.gangTasks().stream()
                         .allMatch(task ->
                                 task.getAttempt() > status.getCheckpoint().getAttempt());
     }

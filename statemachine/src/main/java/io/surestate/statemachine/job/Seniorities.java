@@ -91,6 +91,9 @@ public final class Seniorities {
         NavigableSet<String> open = new TreeSet<>();
         entry.tasks().stream()
                 .filter(task -> task.getGroup().equals(group.getName()))
+                .filter(task -> !(entry.state().restartsInPlace()
+                        && GroupSize.independent(group)
+                        && !task.getNode().isEmpty()))
                 .forEach(task -> open.add(of(txn, task)));
         open.remove("");
         if (entry.state().restartsInPlace()) {

@@ -65,19 +65,26 @@ final class SpareFailover {
         spare.ifPresent(allocation -> {
             JobEdit.withdrawGrowth(branch, open.getJobUid(), "a spare has joined the gang");
             take(branch, open, allocation);
-            NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
-            boolean ofCluster = branch.state().consumables().free().covers(ConsumableTable.of(allocation.getClaim()));
-            if (ofCluster
-                    && fitsDomains(branch, allocation, DomainAmount::free)
-                    && node.free().covers(Amounts.of(allocation.getClaim()))) {
-                Allocation bound = branch.put(like(branch, allocation, open, open.getAttempt())
-                        .setState(AllocationState.ALLOCATION_STATE_BOUND));
-                Tasks.allocate(branch, open, bound);
-                NamedPorts.atJoin(branch, entry.job(), List.of(bound));
+            if (bindCopy(branch, open, allocation)) {
                 updateMasterPort(branch, open.getJobUid());
                 txn.take(branch);
             }
         });
+    }
+
+    /** Gives a pending task a copy of an allocation that was just released, and returns whether its resources were still free. */
+    static boolean bindCopy(StateTransaction txn, Task open, Allocation released) {
+        NodeEntry node = txn.state().node(released.getNode()).orElseThrow();
+        boolean free = txn.state().consumables().free().covers(ConsumableTable.of(released.getClaim()))
+                && fitsDomains(txn, released, DomainAmount::free)
+                && node.free().covers(Amounts.of(released.getClaim()));
+        if (free) {
+            Allocation bound = txn.put(
+                    like(txn, released, open, open.getAttempt()).setState(AllocationState.ALLOCATION_STATE_BOUND));
+            Tasks.allocate(txn, open, bound);
+            NamedPorts.atJoin(txn, txn.state().job(open.getJobUid()).orElseThrow(), List.of(bound));
+        }
+        return free;
     }
 
     private static void updateMasterPort(StateTransaction txn, String uid) {
@@ -193,8 +200,9 @@ final class SpareFailover {
     static boolean usable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         NodeEntry node = txn.state().node(allocation.getNode()).orElseThrow();
         return node.schedulableAt(txn.state().meta().getFeatureLevel())
-                && !CheckpointLocations.areOnOtherDisk(
-                        entry.job(), allocation.getNode(), node.node().getSpec())
+                && (entry.isIndependent(allocation.getTask().getGroup())
+                        || !CheckpointLocations.areOnOtherDisk(
+                                entry.job(), allocation.getNode(), node.node().getSpec()))
                 && ImexChannels.isStillRight(txn.state(), allocation)
                 && JobAllocations.hasReadyDevices(txn, node, allocation)
                 && (!txn.hasLevel(FeatureLevels.ATTESTATION)
@@ -217,7 +225,8 @@ final class SpareFailover {
         }
         JobStatus status = entry.job().getStatus();
         int next = status.getAttempt() + (status.getPhase() == JobPhase.JOB_PHASE_NOMINATED ? 0 : 1);
-        txn.put(like(txn, like, task, next).setState(AllocationState.ALLOCATION_STATE_NOMINATED));
+        txn.put(like(txn, like, task, Tasks.nextAttempt(entry, task, next))
+                .setState(AllocationState.ALLOCATION_STATE_NOMINATED));
         return true;
     }
 

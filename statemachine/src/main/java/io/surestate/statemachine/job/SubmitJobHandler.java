@@ -119,9 +119,11 @@ public final class SubmitJobHandler {
     /** Adds the pending tasks of a job that has just become live. */
     public static void addTasks(StateTransaction txn, Job job) {
         for (TaskGroup group : job.getSpec().getGroupsList()) {
+            int attempt = Math.max(
+                    job.getStatus().getAttempt(),
+                    GroupSize.changesWhileRunning(group) ? job.getStatus().getHighestTaskAttempt() + 1 : 0);
             for (int i = 0; i < group.getCount(); i++) {
-                txn.put(Tasks.pending(
-                        job.getUid(), group.getName(), i, job.getStatus().getAttempt()));
+                txn.put(Tasks.pending(job.getUid(), group.getName(), i, attempt));
             }
         }
     }

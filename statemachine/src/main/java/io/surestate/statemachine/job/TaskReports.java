@@ -137,7 +137,7 @@ public final class TaskReports {
             if (before.getExitState() == TaskState.TASK_STATE_UNSPECIFIED) {
                 countStart(txn, ended, allocation, denied);
             }
-            gang.ended(txn, ended, denied, report.getOutputTail());
+            gang.ended(txn, ended, allocation, denied, report.getOutputTail());
         } else if (isNewExit(txn, before, report)) {
             if (txn.hasLevel(FeatureLevels.LATE_EXITS)) {
                 after.setExitCode(report.getExitCode()).setSignal(report.getSignal());
@@ -170,8 +170,9 @@ public final class TaskReports {
                 .setFinishedMillis(txn.timestampMillis());
         move(txn, result, last);
         countStart(txn, result.build(), allocation, report.getDenied());
-        if (!task.getLeaving()) {
-            gang.ended(txn, result.build(), report.getDenied(), report.getOutputTail());
+        // An independent task restarts only once its node has released it.
+        if (!task.getLeaving() && !jobOf(txn, allocation).orElseThrow().isIndependent(task.getGroup())) {
+            gang.ended(txn, result.build(), allocation, report.getDenied(), report.getOutputTail());
         }
     }
 

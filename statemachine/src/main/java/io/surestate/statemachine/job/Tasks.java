@@ -8,6 +8,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.Invariants;
 
 /** State transitions of single tasks. */
@@ -27,6 +28,12 @@ public final class Tasks {
                 .setIndex(index)
                 .setAttempt(attempt)
                 .setState(TaskState.TASK_STATE_PENDING);
+    }
+
+    /** Returns the attempt that a task has once its job is at this attempt. */
+    public static int nextAttempt(JobEntry entry, Task task, int ofJob) {
+        int own = task.getAttempt() + (task.getState() == TaskState.TASK_STATE_PENDING ? 0 : 1);
+        return entry.isIndependent(task.getGroup()) ? own : Math.max(own, ofJob);
     }
 
     /** Sets a state that the table allows from the present one. */

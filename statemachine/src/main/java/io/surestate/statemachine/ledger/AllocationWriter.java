@@ -14,11 +14,11 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
-import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.job.failure.LeaseExpiryPolicy;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
@@ -93,18 +93,17 @@ final class AllocationWriter {
     private void place(Placement placement, TaskGroup group, JobEntry entry, ImexChoice channels, String seniority) {
         Job job = entry.job();
         boolean anew = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING;
-        int attempt = anew
-                ? job.getStatus().getAttempt() + 1
-                : entry.task(group.getName(), placement.getIndex())
-                        .map(Task::getAttempt)
-                        .orElse(job.getStatus().getAttempt());
+        int ofJob = job.getStatus().getAttempt() + (anew ? 1 : 0);
+        int attempt = entry.task(group.getName(), placement.getIndex())
+                .map(task -> anew ? Tasks.nextAttempt(entry, task, ofJob) : task.getAttempt())
+                .orElse(ofJob);
         boolean spare = GroupSize.isSpare(group, placement.getIndex());
         usable(
                         placement,
                         state == AllocationState.ALLOCATION_STATE_BOUND
                                 && Cordons.areIgnoredBy(txn.state(), job.getUid()))
                 .filter(node -> form.check(placement, node)
-                        && seesCheckpoints(job, node.node())
+                        && (GroupSize.independent(group) || seesCheckpoints(job, node.node()))
                         && (txn.hasLevel(FeatureLevels.BATCH_JOBS)
                                 ? claims.check(placement, group, node)
                                 : claims.check(placement, group.getResources(), node))

@@ -102,7 +102,7 @@ final class GangCheck {
 
     private static boolean takesMore(Job job) {
         return job.getSpec().getGroupsList().stream()
-                .anyMatch(group -> GroupSize.elastic(group) || group.getSpares() > 0);
+                .anyMatch(group -> GroupSize.changesWhileRunning(group) || group.getSpares() > 0);
     }
 
     private static String named(String scheduler) {

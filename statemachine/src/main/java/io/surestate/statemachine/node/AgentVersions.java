@@ -10,6 +10,11 @@ public final class AgentVersions {
 
     private AgentVersions() {}
 
+    /** Returns whether the agent is served, but knows nothing of what is new in this release. */
+    public static boolean isLastRelease(String version) {
+        return version.startsWith("0.8.");
+    }
+
     public static boolean isOutdated(String version) {
         return EARLIER.matcher(version).matches();
     }

@@ -70,6 +70,7 @@ final class ServiceAdmission {
         unsupported("deadline", template.getDeadlineMillis() != 0, "a service runs until it is deleted");
         unsupported("regions", template.getRegionsCount() > 0, "apply the service in each region");
         for (TaskGroup group : template.getGroupsList()) {
+            unsupported("restart", GroupSize.independent(group), "a replica restarts whole, and alone");
             unsupported("minCount", GroupSize.elastic(group), "a replica runs whole, and scaling changes their number");
             unsupported("inputs", group.getInputsCount() > 0, "use an upload, an image or a shared directory");
             unsupported(

@@ -110,6 +110,7 @@ public final class ServiceKind extends ResourceKind<Service> {
                     .clearFailures()
                     .clearLastFailure()
                     .clearLastFailedReplica()
+                    .clearBackoffs()
                     .clearBackoffUntilMillis();
         }
         ScalingPolicy scaling = admitted.getScaling();

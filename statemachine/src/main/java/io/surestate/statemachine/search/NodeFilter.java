@@ -1,5 +1,6 @@
 package io.surestate.statemachine.search;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
@@ -27,7 +28,7 @@ final class NodeFilter implements Predicate<Job> {
         }
         return view.state()
                 .job(job.getUid())
-                .map(live -> anyOnNodes(live.tasks()) || (job.getStatus().getAttempt() > 1 && ranOnNodes(job)))
+                .map(live -> anyOnNodes(live.tasks()) || (JobGates.hasRestarted(job) && ranOnNodes(job)))
                 .orElseGet(() -> ranOnNodes(job));
     }
 

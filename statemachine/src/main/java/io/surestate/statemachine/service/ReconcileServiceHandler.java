@@ -109,13 +109,18 @@ public final class ReconcileServiceHandler {
                     .setBackoffUntilMillis(txn.timeMillis() + ServiceLimits.REFUSAL_BACKOFF_MILLIS);
             return false;
         }
-        status.addReplicasBuilder()
+        Replica.Builder replica = status.addReplicasBuilder()
                 .setName(name)
                 .setJobUid(outcome.getJob().getUid())
                 .setVersion(job.getReplicaOf().getVersion())
                 .setState(ReplicaState.REPLICA_STATE_PENDING)
                 .setAttempt(1)
                 .setSinceMillis(txn.timeMillis());
+        // The leader lists the backoffs in the order of their ends, and only from their feature level.
+        if (status.getBackoffsCount() > 0 && status.getBackoffs(0).getUntilMillis() <= txn.timeMillis()) {
+            replica.setBackoff(status.getBackoffs(0));
+            status.removeBackoffs(0);
+        }
         return true;
     }
 }

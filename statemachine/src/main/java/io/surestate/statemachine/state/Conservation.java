@@ -14,6 +14,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.state.value.AllocationStates;
 import io.surestate.statemachine.state.value.Counts;
 import io.surestate.statemachine.state.value.Invariants;
+import io.surestate.statemachine.state.value.JobState;
 import io.surestate.statemachine.state.value.PendingJob;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -235,10 +236,25 @@ public final class Conservation {
                         == (task.getState() == TaskState.TASK_STATE_STOPPING),
                 label + ", allocation " + alloc);
         boolean open = task.getState() == TaskState.TASK_STATE_PENDING;
-        boolean elastic =
-                entry.group(task.getGroup()).filter(GroupSize::elastic).isPresent();
-        expect(found, (waits || JobGates.isRemote(job)) ? open : (!open || elastic), label);
-        expect(found, task.getAttempt() <= job.getStatus().getAttempt(), label + ", attempt " + task.getAttempt());
+        boolean alone = entry.group(task.getGroup())
+                .filter(GroupSize::changesWhileRunning)
+                .isPresent();
+        boolean independent = entry.isIndependent(task.getGroup());
+        // The gang's next attempt stays open while the independent tasks of a restart in place that was given up are
+        // stopping.
+        boolean givenUp = entry.state() == JobState.RESTARTING && entry.runsIndependent();
+        expect(
+                found,
+                (waits && !(independent && entry.state().restartsInPlace())) || JobGates.isRemote(job)
+                        ? open
+                        : !open || alone || givenUp,
+                label);
+        boolean stopsAll = entry.state() != JobState.RUNNING && !entry.state().restartsInPlace();
+        expect(found, !(independent && stopsAll && PLACED.contains(task.getState())), label + ", and runs on");
+        expect(
+                found,
+                alone || task.getAttempt() == job.getStatus().getAttempt(),
+                label + ", attempt " + task.getAttempt());
     }
 
     private static void countProblems(ClusterState state, List<String> found) {

@@ -47,10 +47,10 @@ public final class JobChannels {
 
     public static JobChannels of(ClusterState state, JobEntry entry) {
         String uid = entry.job().getUid();
-        Stream<Allocation> tasks = entry.state() == JobState.NOMINATED_IN_PLACE
-                ? state.nominatedFor(uid).stream()
-                : entry.tasks().stream()
-                        .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream());
+        Stream<Allocation> tasks = Stream.concat(
+                entry.state() == JobState.NOMINATED_IN_PLACE ? state.nominatedFor(uid).stream() : Stream.empty(),
+                entry.tasks().stream()
+                        .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream()));
         return new JobChannels(
                 state,
                 uid,

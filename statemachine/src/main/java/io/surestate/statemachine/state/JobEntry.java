@@ -23,9 +23,10 @@ public final class JobEntry {
     private final Job job;
     private final TaskLayout layout;
     private final PVector<Task> tasks;
-    private final TaskTally tally;
+    private final Tallies tally;
     private final int wanted;
     private final int wantedSpares;
+    private final int wantedIndependent;
 
     /** Estimated once: commands never change, and an update changes little else. */
     private final long heapBytes;
@@ -35,11 +36,14 @@ public final class JobEntry {
     /** The number of nominations. */
     private final int nominations;
 
+    /** The counts of the gang's tasks and of the independent ones. */
+    private record Tallies(TaskTally gang, TaskTally independent) {}
+
     private JobEntry(
             Job job,
             TaskLayout layout,
             PVector<Task> tasks,
-            TaskTally tally,
+            Tallies tally,
             int spares,
             int nominations,
             long heapBytes) {
@@ -51,6 +55,10 @@ public final class JobEntry {
         this.wanted = job.getSpec().getGroupsList().stream()
                 .mapToInt(GroupSize::target)
                 .sum();
+        this.wantedIndependent = job.getSpec().getGroupsList().stream()
+                .filter(GroupSize::independent)
+                .mapToInt(GroupSize::target)
+                .sum();
         this.wantedSpares = job.getSpec().getGroupsList().stream()
                 .mapToInt(GroupSize::wantedSpares)
                 .sum();
@@ -58,7 +66,7 @@ public final class JobEntry {
         this.nominations = nominations;
     }
 
-    private JobEntry(JobEntry before, PVector<Task> tasks, TaskTally tally, int spares, int nominations) {
+    private JobEntry(JobEntry before, PVector<Task> tasks, Tallies tally, int spares, int nominations) {
         this.job = before.job;
         this.heapBytes = before.heapBytes;
         this.layout = before.layout;
@@ -66,6 +74,7 @@ public final class JobEntry {
         this.tally = tally;
         this.wanted = before.wanted;
         this.wantedSpares = before.wantedSpares;
+        this.wantedIndependent = before.wantedIndependent;
         this.spares = spares;
         this.nominations = nominations;
     }
@@ -90,7 +99,9 @@ public final class JobEntry {
     private static JobEntry of(Job job, TaskLayout layout, List<Task> tasks) {
         // An array is charged for one element in advance, so that it always makes progress.
         long bytes = job.getStatus().hasArray() ? HeapSize.ofSubmitted(job) : HeapSize.of(job.getSpec());
-        return new JobEntry(job, layout, TreePVector.from(tasks), TaskTally.of(tasks), 0, 0, bytes);
+        Tallies tally =
+                new Tallies(TaskTally.of(layout.select(tasks, false)), TaskTally.of(layout.select(tasks, true)));
+        return new JobEntry(job, layout, TreePVector.from(tasks), tally, 0, 0, bytes);
     }
 
     public Job job() {
@@ -100,6 +111,34 @@ public final class JobEntry {
     /** Groups in the order of the spec, then by index. */
     public List<Task> tasks() {
         return tasks;
+    }
+
+    /** Returns the tasks that are not independent, in the same order. */
+    public List<Task> gangTasks() {
+        return layout.select(tasks, false);
+    }
+
+    public List<Task> independentTasks() {
+        return layout.select(tasks, true);
+    }
+
+    /** Returns whether the tasks of this group restart alone. */
+    public boolean isIndependent(String group) {
+        return layout.hasIndependent() && layout.position(group, 0).stream().anyMatch(layout::isIndependent);
+    }
+
+    public boolean hasIndependent() {
+        return layout.hasIndependent();
+    }
+
+    /** Returns whether some tasks are not independent. */
+    public boolean hasGang() {
+        return !hasIndependent() || tally.gang().size() > 0;
+    }
+
+    /** Returns whether an independent task has an allocation. */
+    public boolean runsIndependent() {
+        return tally.independent().live() > 0;
     }
 
     public Optional<Task> task(String group, int index) {
@@ -113,16 +152,12 @@ public final class JobEntry {
     }
 
     public int count(TaskState state) {
-        return tally.count(state);
+        return tally.gang().count(state) + tally.independent().count(state);
     }
 
-    /** The number of tasks in a terminal state. */
+    /** The number of the gang's tasks in a terminal state. */
     public int finalTasks() {
-        return count(TaskState.TASK_STATE_SUCCEEDED)
-                + count(TaskState.TASK_STATE_FAILED)
-                + count(TaskState.TASK_STATE_LOST)
-                + count(TaskState.TASK_STATE_PREEMPTED)
-                + count(TaskState.TASK_STATE_CANCELLED);
+        return tally.gang().ended();
     }
 
     /** Unallocated tasks: all while the job is pending, those that have not joined while it runs. */
@@ -130,14 +165,25 @@ public final class JobEntry {
         return count(TaskState.TASK_STATE_PENDING);
     }
 
-    /** Whether some tasks have ended and no other is allocated. */
+    /** Whether the attempt has begun and no task of it is allocated any more. A restart in place does not wait for independent tasks. */
     public boolean allFinal() {
-        return finalTasks() > 0 && finalTasks() + openTasks() == tasks.size();
+        if (!hasIndependent()) {
+            return finalTasks() > 0 && tally.gang().live() == 0;
+        }
+        return switch (state()) {
+            case PENDING, NOMINATED, NOMINATED_IN_PLACE -> false;
+            case RESTARTING_IN_PLACE -> tally.gang().live() == 0;
+            default -> tally.gang().live() == 0 && !runsIndependent();
+        };
     }
 
-    /** Whether every allocated task has started. */
+    /** Whether every allocated task of the gang has started. A job without a gang starts with its first task. */
     public boolean allStarted() {
-        return tally.started() > 0 && tally.started() + openTasks() == tasks.size();
+        TaskTally gang = tally.gang();
+        return hasGang()
+                ? gang.started() > 0 && gang.started() + gang.open() == gang.size()
+                : job.getStatus().getRunStartedMillis() != 0
+                        || tally.independent().started() > 0;
     }
 
     public JobState state() {
@@ -156,7 +202,8 @@ public final class JobEntry {
                 && job.getStatus().getRestart().getMoveUntilMillis() != 0;
     }
 
-    /** Whether the gang wants replacements or a move, or runs below its desired tasks or spares while no task has ended and no growth is nominated. */
+    /** Whether the gang wants replacements or a move, or runs below its desired tasks or spares while no growth is nominated.
+     * Once a task of the gang has ended, only independent tasks join. */
     public boolean wantsMore() {
         return wantsReplacements() || wantsToMove() || wantsToGrow();
     }
@@ -164,11 +211,14 @@ public final class JobEntry {
     private boolean wantsToGrow() {
         return job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                 && nominations == 0
-                && finalTasks() == 0
                 && !job.getStatus().getCompleting()
                 && !job.getStatus().hasArray()
                 && !JobGates.isRemote(job)
-                && (wantsTasks() || spares < wantedSpares);
+                && (lacksIndependent() || (finalTasks() == 0 && (wantsTasks() || spares < wantedSpares)));
+    }
+
+    private boolean lacksIndependent() {
+        return tally.independent().size() - tally.independent().open() < wantedIndependent;
     }
 
     /** Whether the gang runs, and has nominations for further tasks or spares. */
@@ -215,7 +265,7 @@ public final class JobEntry {
 
     /** The highest checkpoint step reported by all allocated tasks, except those leaving; 0 = none. */
     public long commonStep() {
-        return tally.lowestStep();
+        return tally.gang().lowestStep();
     }
 
     JobEntry with(Job changed) {
@@ -224,7 +274,11 @@ public final class JobEntry {
 
     JobEntry with(Task task) {
         int at = positionOf(layout, task);
-        return new JobEntry(this, tasks.with(at, task), tally.replacing(tasks.get(at), task), spares, nominations);
+        Task before = tasks.get(at);
+        Tallies changed = layout.isIndependent(at)
+                ? new Tallies(tally.gang(), tally.independent().replacing(before, task))
+                : new Tallies(tally.gang().replacing(before, task), tally.independent());
+        return new JobEntry(this, tasks.with(at, task), changed, spares, nominations);
     }
 
     private static int positionOf(TaskLayout layout, Task task) {

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.statemachine.state.value.JobTerm;
 import java.util.Collection;
@@ -46,7 +47,7 @@ record JobIndex(TreePMap<JobTerm, TreePSet<String>> lists) {
     JobIndex updating(Job before, Job after) {
         boolean same = before.getSpec() == after.getSpec()
                 && before.getStatus().getPhase() == after.getStatus().getPhase()
-                && before.getStatus().getAttempt() == after.getStatus().getAttempt();
+                && JobGates.hasRestarted(before) == JobGates.hasRestarted(after);
         return same ? this : changing(after.getUid(), JobTerm.of(before), JobTerm.of(after));
     }
 

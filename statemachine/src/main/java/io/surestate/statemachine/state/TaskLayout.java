@@ -1,7 +1,11 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -12,6 +16,7 @@ final class TaskLayout {
 
     private final TreeMap<String, Span> spans = new TreeMap<>();
     private final int size;
+    private final BitSet independent = new BitSet();
 
     /** An array has no tasks; its elements have. */
     TaskLayout(Job job) {
@@ -20,9 +25,33 @@ final class TaskLayout {
                 ? List.<TaskGroup>of()
                 : job.getSpec().getGroupsList()) {
             spans.put(group.getName(), new Span(next, group.getCount()));
+            independent.set(next, next + group.getCount(), GroupSize.independent(group));
             next += group.getCount();
         }
         size = next;
+    }
+
+    boolean hasIndependent() {
+        return !independent.isEmpty();
+    }
+
+    boolean isIndependent(int position) {
+        return independent.get(position);
+    }
+
+    /** Returns the independent tasks among all of the job, or those of its gang. */
+    List<Task> select(List<Task> tasks, boolean independents) {
+        if (!hasIndependent()) {
+            return independents ? List.of() : tasks;
+        }
+        List<Task> selected = new ArrayList<>();
+        int position = 0;
+        for (Task task : tasks) {
+            if (independent.get(position++) == independents) {
+                selected.add(task);
+            }
+        }
+        return selected;
     }
 
     int size() {

@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
+import java.util.Arrays;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
@@ -49,6 +50,27 @@ final class TaskTally {
 
     int count(TaskState state) {
         return byState[state.getNumber()];
+    }
+
+    int size() {
+        return Arrays.stream(byState).sum();
+    }
+
+    int open() {
+        return count(TaskState.TASK_STATE_PENDING);
+    }
+
+    int ended() {
+        return count(TaskState.TASK_STATE_SUCCEEDED)
+                + count(TaskState.TASK_STATE_FAILED)
+                + count(TaskState.TASK_STATE_LOST)
+                + count(TaskState.TASK_STATE_PREEMPTED)
+                + count(TaskState.TASK_STATE_CANCELLED);
+    }
+
+    /** Returns how many tasks have an allocation. */
+    int live() {
+        return size() - open() - ended();
     }
 
     int started() {

@@ -77,7 +77,7 @@ public final class ElasticRules {
     private void follow(Job job) {
         job.getSpec().getGroupsList().stream()
                 .limit(1)
-                .filter(GroupSize::elastic)
+                .filter(group -> GroupSize.elastic(group) && !GroupSize.independent(group))
                 .forEach(group -> gangs.putIfAbsent(job.getUid(), new ElasticGang(group, new TreeMap<>())));
     }
 

@@ -3,6 +3,7 @@ package io.surestate.testkit.check;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.TaskRef;
+import io.surestate.statemachine.job.TaskReports;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +27,11 @@ public final class TaskRuns {
     private final Map<String, Long> newestStarted = new HashMap<>();
     private final Map<String, Long> newestBound = new HashMap<>();
     private final TreeMap<String, Run> running = new TreeMap<>();
-    /** By job, the last attempt that ended for the whole gang. */
-    private final Map<String, Integer> restarted = new HashMap<>();
+    /** These allocations belong to an attempt that has ended for their whole gang. */
+    private final Set<String> ofEndedAttempt = new HashSet<>();
+
+    /** These allocations are of independent tasks. */
+    private final Set<String> independent = new HashSet<>();
 
     private long starts;
 
@@ -137,17 +141,29 @@ public final class TaskRuns {
                 .map(other -> "task runs twice: " + other + " while " + run);
     }
 
-    /** The whole gang ends this attempt. The tasks of an elastic gang may otherwise differ in their attempts. */
-    public void restarts(String jobUid, int attempt) {
-        restarted.put(jobUid, attempt);
+    /** Notes that an allocation is of a task that restarts alone, and has no checkpoints. */
+    public void markIndependent(Allocation allocation) {
+        independent.add(allocation.getId());
+    }
+
+    /** The whole gang ends its attempt, and unless it restarts in place the independent tasks do too. */
+    public void restarts(String jobUid, boolean inPlace) {
+        counted.values().stream()
+                .filter(one -> one.getTask().getJobUid().equals(jobUid) && TaskReports.mayRun(one))
+                .map(Allocation::getId)
+                .filter(id -> !(inPlace && independent.contains(id)))
+                .forEach(ofEndedAttempt::add);
     }
 
     private Optional<String> besideOldAttempt(Run run) {
         TaskRef task = run.allocation().getTask();
-        int ended = restarted.getOrDefault(task.getJobUid(), 0);
+        if (ofEndedAttempt.contains(run.allocation().getId())
+                || independent.contains(run.allocation().getId())) {
+            return Optional.empty();
+        }
         return running.values().stream()
                 .filter(other -> other.allocation().getTask().getJobUid().equals(task.getJobUid()))
-                .filter(other -> other.allocation().getTask().getAttempt() <= ended && ended < task.getAttempt())
+                .filter(other -> ofEndedAttempt.contains(other.allocation().getId()))
                 .filter(excused.negate())
                 .findFirst()
                 .map(other -> "an old attempt still runs: " + other + " while " + run);
@@ -162,7 +178,7 @@ public final class TaskRuns {
 
     private Optional<String> older(Run run, long resumeStep) {
         long committed = stepWhenBound.getOrDefault(run.allocation().getId(), 0L);
-        return resumeStep >= committed
+        return resumeStep >= committed || independent.contains(run.allocation().getId())
                 ? Optional.empty()
                 : Optional.of("resumed from step " + resumeStep + ", " + committed + " was committed: " + run);
     }

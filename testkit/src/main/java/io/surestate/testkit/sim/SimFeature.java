@@ -61,5 +61,7 @@ public enum SimFeature {
     /** Borrowers of {@link #GUARANTEES} fill the nodes for long, and the epilogs of some hang. Under {@link #POWER_BUDGET} none does. */
     SLOW_VICTIMS,
     /** Operators, a program and domains close and open nodes in any order, and health checks fail now and then. */
-    CLOSURES
+    CLOSURES,
+    /** Some jobs have an elastic group of independent tasks, which fail and are resized, and a few have no gang beside it. */
+    ROLES
 }

@@ -31,6 +31,7 @@ import io.surestate.testkit.check.LimitRules;
 import io.surestate.testkit.check.LossRules;
 import io.surestate.testkit.check.MaintenanceRules;
 import io.surestate.testkit.check.RequestRules;
+import io.surestate.testkit.check.RoleRules;
 import io.surestate.testkit.check.ServiceRules;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,7 @@ final class SimInvariants {
     private final HoldRules holds = new HoldRules();
     private final LeaseRules leases = new LeaseRules();
     private final ElasticRules elastic;
+    private final RoleRules roles;
     private final ChannelRules channels;
     private final DrainRules drains;
     private final ClosureRules closures;
@@ -79,6 +81,7 @@ final class SimInvariants {
     SimInvariants(SimWorld world) {
         this.world = world;
         this.elastic = new ElasticRules(rare -> world.events().count(rare));
+        this.roles = new RoleRules(rare -> world.events().count(rare));
         this.services = new ServiceRules(rare -> world.events().count(rare));
         this.drains = new DrainRules(rare -> world.events().count(rare));
         this.closures = new ClosureRules(rare -> world.events().count(rare));
@@ -161,6 +164,7 @@ final class SimInvariants {
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
         expectNone(limits.add(world.oracle().entry(entry.revision()), entry));
         expectNone(elastic.add(world.oracle().entry(entry.revision()), entry));
+        expectNone(roles.add(entry));
         expectNone(leases.add(entry));
         expectNone(channels.add(entry));
         expectNone(drains.add(entry));

@@ -174,7 +174,7 @@ final class SimNode {
         Boot now = boot.orElseThrow();
         agents++;
         AgentIdentity identity = new AgentIdentity(
-                SimWorld.CLUSTER, name, "id-" + name, bootId(now), "agent-" + machine + "-" + agents, "0.8.0");
+                SimWorld.CLUSTER, name, "id-" + name, bootId(now), "agent-" + machine + "-" + agents, "0.9.0");
         NodeSnapshot picture = NodeSnapshot.of(hardware.spec());
         long firstOpenMillis = bootMillis() + random(500);
         SimPower power = new SimPower(new SimulatedPower(), world.invariants().budgets());

@@ -12,6 +12,7 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.testkit.check.RoleRules;
 import io.surestate.testkit.check.TaskRuns;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class SimTasks {
     private final SimLocalCheckpoints checkpoints;
     private final TaskRuns runs = new TaskRuns(this::excused);
     private final Map<String, Long> silentSinceMillis = new HashMap<>();
+    private final Map<String, Job> jobs = new HashMap<>();
     private final Map<String, SimNode> machines = new HashMap<>();
 
     SimTasks(SimWorld world) {
@@ -56,12 +58,14 @@ final class SimTasks {
         problem.ifPresent(what -> world.invariants().expect(false, what));
     }
 
-    private void follow(Job job) {
+    private void follow(Job job, Map<String, Boolean> restarting) {
+        jobs.put(job.getUid(), job);
+        restarting.remove(job.getUid());
         if (job.getSpec().getNoRequeue() && job.getStatus().getNodeLosses() > 0) {
             world.events().count("no-requeue-lost");
         }
         if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_RESTARTING) {
-            runs.restarts(job.getUid(), job.getStatus().getAttempt());
+            restarting.put(job.getUid(), job.getStatus().hasRestart());
         } else if (job.getStatus().hasRestart()) {
             boolean whole = job.getStatus().getRestart().getMissingTasks() == 0;
             world.events().count(whole ? "restart-in-place" : "restart-awaits-replacement");
@@ -70,19 +74,26 @@ final class SimTasks {
 
     /** A revision that no server applied before. */
     void applied(AppliedEntry entry) {
+        Map<String, Boolean> restarting = new HashMap<>();
         for (Change change : entry.changes()) {
             if (change instanceof Change.AllocationPut put) {
                 String job = put.allocation().getTask().getJobUid();
+                if (RoleRules.isIndependent(
+                        jobs.getOrDefault(job, Job.getDefaultInstance()),
+                        put.allocation().getTask().getGroup())) {
+                    runs.markIndependent(put.allocation());
+                }
                 expectNone(runs.allocated(
                         put.allocation(), world.invariants().history().step(job)));
             } else if (change instanceof Change.AllocationRemoved removed) {
                 expectNone(runs.removed(removed.allocation().getId()));
             } else if (change instanceof Change.JobPut put) {
-                follow(put.job());
+                follow(put.job(), restarting);
             } else if (change instanceof Change.NodePut put) {
                 moved(put.node());
             }
         }
+        restarting.forEach(runs::restarts);
     }
 
     private void moved(Node node) {

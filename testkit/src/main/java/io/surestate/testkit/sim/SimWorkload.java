@@ -32,6 +32,9 @@ final class SimWorkload {
         if (settings.has(SimFeature.GUARANTEES)) {
             new SimGuarantees(world).begin();
         }
+        if (settings.has(SimFeature.ROLES)) {
+            new SimRoles(world).begin();
+        }
         int members = SimChannels.areUsed(settings) ? SimChannels.JOBS : 0;
         for (int i = 0; i < settings.jobs() + members; i++) {
             Job job = i < settings.jobs()
@@ -80,6 +83,7 @@ final class SimWorkload {
                 : job;
         job = sometimes(SimFeature.SINGLETONS, 4) ? SimJobs.singleton(job) : job;
         job = sometimes(SimFeature.LOCAL_CHECKPOINTS, 3) ? SimLocalCheckpoints.local(job) : job;
+        job = sometimes(SimFeature.ROLES, 2) ? SimRoles.varied(job, random) : job;
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }
 

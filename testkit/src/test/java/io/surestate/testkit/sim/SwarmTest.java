@@ -146,6 +146,30 @@ class SwarmTest {
 
     @Test
     @Tag("simulation")
+    void independentTasksAndTheirGangLeaveEachOtherRunning() {
+        Set<String> seen = new TreeSet<>();
+        Seeds.parse(System.getProperty("roleSeeds", "1-12"))
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(
+                                SimFeature.ROLES,
+                                SimFeature.ELASTIC_GANGS,
+                                SimFeature.STALLS,
+                                SimFeature.ARRAYS,
+                                SimFeature.IMEX_CHANNELS,
+                                SimFeature.JOB_CHANGES))
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+
+        assertThat(seen)
+                .contains(
+                        "independent-restarts",
+                        "independent-moves",
+                        "independent-start-while-gang-restarts",
+                        "roles-returned-to-queue");
+    }
+
+    @Test
+    @Tag("simulation")
     void maintenancesFinishWhileWallClocksAreSet() {
         LongStream.rangeClosed(1, 4)
                 .mapToObj(seed ->

@@ -10,6 +10,7 @@ import io.surestate.command.Warnings;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
+import io.surestate.command.follow.TaskSelector;
 import io.surestate.command.input.RequestIdOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,10 +26,17 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl job signal train USR1",
-            "  ssctl job signal train STOP --all"
+            "  ssctl job signal train STOP --all",
+            "  ssctl job signal rl/rollout/3 KILL"
         })
 public final class JobSignal extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number.")
+    /** An older server would signal all tasks. */
+    private static final int TASK_LEVEL = 14;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "JOB",
+            description = "Job name, uid or number, or JOB/GROUP/INDEX for one task.")
     private String job = "";
 
     @Parameters(index = "1", paramLabel = "SIGNAL", description = "Name or number, such as SIGUSR1, usr1 or 10.")
@@ -49,10 +57,15 @@ public final class JobSignal extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        TaskSelector tasks = TaskSelector.all(job).parsed();
         SignalJobRequest.Builder request = SignalJobRequest.newBuilder()
                 .setHeader(session.header(mutation.requestId()))
-                .setJob(job)
+                .setJob(tasks.job())
                 .setSignal(signal);
+        if (tasks.index() >= 0) {
+            session.requireLevel(TASK_LEVEL, "task");
+            request.setGroup(tasks.group()).setIndex(tasks.index());
+        }
         if (all || script) {
             request.setTarget(all ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
         }

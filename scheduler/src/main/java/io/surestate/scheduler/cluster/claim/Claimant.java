@@ -82,8 +82,28 @@ public record Claimant(
                                 .map(task -> joined(tracker, task)),
                         tracker.state().sparesOf(job.getUid()).stream().map(held -> joined(tracker, held)))
                 .toList();
-        PendingGang gang = gang(tracker, job, job.getSpec(), joined, SuspectNodes.forGrowth(job));
+        PendingGang gang = gang(tracker, job, growable(entry), joined, SuspectNodes.forGrowth(job));
         return new Claimant(Kind.GROWTH, job, gang, tracker.rules().accounts(job), left, 0);
+    }
+
+    /** A gang of which a task has ended wants no more than it has. */
+    private static JobSpec growable(JobEntry entry) {
+        if (entry.finalTasks() == 0) {
+            return entry.job().getSpec();
+        }
+        JobSpec.Builder spec = entry.job().getSpec().toBuilder();
+        for (TaskGroup.Builder group : spec.getGroupsBuilderList()) {
+            if (!entry.isIndependent(group.getName())) {
+                group.setTargetCount(GroupSize.min(group.build())).setSpares(0);
+            }
+        }
+        return spec.build();
+    }
+
+    /** Returns the claim of a running job for what its independent groups lack of their minimum. */
+    public static Claimant restoring(UsageTracker tracker, JobEntry entry, long now) {
+        Claimant all = growing(tracker, entry, now);
+        return new Claimant(Kind.RESTART, all.job, all.gang.smallest(), all.accounts, all.millis, 0);
     }
 
     /** Returns the claim of a running gang that gives up all its tasks in order to move. */
@@ -102,11 +122,16 @@ public record Claimant(
     public static Claimant replacing(UsageTracker tracker, Job job, List<Allocation> kept) {
         Set<String> excluded = new TreeSet<>(SuspectNodes.forGrowth(job));
         excluded.addAll(job.getStatus().getRestart().getSuspectNodesList());
+        Stream<PendingGang.Joined> independent = tracker.state().job(job.getUid()).stream()
+                .flatMap(entry -> entry.independentTasks().stream())
+                .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
+                .map(task -> joined(tracker, task));
         PendingGang any = gang(
                 tracker,
                 job,
                 job.getSpec(),
-                kept.stream().map(held -> joined(tracker, held)).toList(),
+                Stream.concat(kept.stream().map(held -> joined(tracker, held)), independent)
+                        .toList(),
                 excluded);
         PendingGang gang = any.withVariants(any.variants().stream()
                         .filter(variant -> any.variants().size() == 1

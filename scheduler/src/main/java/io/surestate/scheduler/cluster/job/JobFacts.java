@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.job;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobGates;
 import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
@@ -19,6 +20,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.VendorVariant;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.learning.JobKind;
@@ -139,6 +141,11 @@ public final class JobFacts {
                     .setCount(group.getCount())
                     .setMinCount(group.getMinCount())
                     .setTargetCount(group.getTargetCount())
+                    .addAllVendors(group.getVendorsList().stream()
+                            .map(variant -> VendorVariant.newBuilder()
+                                    .setName(variant.getName())
+                                    .build())
+                            .toList())
                     .setSpares(group.getSpares())
                     .setResources(group.getResources())
                     .setTopology(group.getTopology()));
@@ -179,7 +186,7 @@ public final class JobFacts {
      */
     public static OptionalLong runTime(Job finished) {
         JobStatus status = finished.getStatus();
-        boolean ranOnce = startedAt(finished) != 0 && status.getAttempt() == 1 && !status.hasArray();
+        boolean ranOnce = startedAt(finished) != 0 && !JobGates.hasRestarted(finished) && !status.hasArray();
         return ranOnce && status.getPhase() != JobPhase.JOB_PHASE_CANCELLED
                 ? OptionalLong.of(Math.max(0, status.getFinishedMillis() - startedAt(finished)))
                 : OptionalLong.empty();

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * Divides the allocations of a running gang into the parts that are preempted together: each spare, each slice of an elastic group, and the
  * rest. In an elastic group without slices, each task is a part. The gang cannot go on without the slice that has a group's first task,
- * since the others meet there. Immutable.
+ * since the others meet there; an independent group has no such task. Immutable.
  */
 final class GangParts {
     /** What the gang can do without a part, from the most important to the least. */
@@ -75,7 +75,9 @@ final class GangParts {
                             sliced ? GroupSize.slice(group, spare.getTask().getIndex()) : -1,
                             List.of(spare))));
         }
-        parts.add(new Part(Role.CORE, "", -1, core));
+        if (!core.isEmpty() || !entry.hasIndependent()) {
+            parts.add(new Part(Role.CORE, "", -1, core));
+        }
 
         parts.sort(Comparator.comparing(Part::role));
     }
@@ -92,7 +94,7 @@ final class GangParts {
         }
         int margin = tasks.size() - GroupSize.min(group);
         margins.put(group.getName(), margin);
-        int first = nodes.firstKey() / size;
+        int first = GroupSize.independent(group) ? -1 : nodes.firstKey() / size;
         int at = parts.size();
         for (int number : inOrderOfLeaving(state, ShrinkOrder.of(state, group, nodes), slices)) {
             List<Allocation> slice = slices.getOrDefault(number, List.of());

@@ -54,7 +54,7 @@ final class Coverage {
         }
         List<List<Held>> parts = new ArrayList<>(gang.parts(group));
         // A broken slice is the first to leave, unless the others meet in it, and then the newest is.
-        parts.subList(Math.min(1, parts.size()), parts.size())
+        parts.subList(Math.min(Slot.meetingParts(group), parts.size()), parts.size())
                 .sort(Comparator.comparingInt((List<Held> part) -> -part.size())
                         .thenComparingLong(part -> part.get(0).place()));
         int needed = 0;

@@ -13,5 +13,7 @@ enum Extra {
     SERVERS_PACKING,
 
     /** Some nodes have no room for data sets. Half of the clusters with {@link #DATA_SETS} have this. */
-    SMALL_CACHES
+    SMALL_CACHES,
+    /** Some jobs have a group of independent tasks. Three seeds in ten have this. */
+    ROLES
 }

@@ -1,9 +1,11 @@
 package io.surestate.scheduler.cluster.rules;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Maintenance;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.TestCluster;
 import java.util.EnumSet;
@@ -21,6 +23,7 @@ final class ExtraGenerator {
     private final int channels;
     private final Dice gracePeriods;
     private final Dice caches;
+    private final Dice roles;
 
     /** The first node has room, since no node is avoided if none has. */
     private boolean isFirstNode = true;
@@ -29,12 +32,16 @@ final class ExtraGenerator {
         dice = new Dice(~seed);
         gracePeriods = new Dice(seed ^ FIRST_SEED);
         hasExtras = seed >= FIRST_SEED;
-        for (Extra extra : EnumSet.complementOf(EnumSet.of(Extra.SMALL_CACHES))) {
+        for (Extra extra : EnumSet.complementOf(EnumSet.of(Extra.SMALL_CACHES, Extra.ROLES))) {
             if (dice.percent(extra == Extra.SERVERS_PACKING ? 50 : 30) && hasExtras) {
                 present.add(extra);
             }
         }
         caches = new Dice(-seed);
+        roles = new Dice(3 * seed);
+        if (hasExtras && Set.of(0L, 2L, 6L).contains(seed % 10)) {
+            present.add(Extra.ROLES);
+        }
         if (has(Extra.DATA_SETS) && seed % 2 == 0) {
             present.add(Extra.SMALL_CACHES);
         }
@@ -91,7 +98,24 @@ final class ExtraGenerator {
         if (has(Extra.LOCAL_CHECKPOINTS) && job.getSpec().getGroups(0).getCount() == 1) {
             submitted.getSpecBuilder().getCheckpointBuilder().setIntervalMillis(10 * TestCluster.MINUTE);
         }
+        if (has(Extra.ROLES)
+                && submitted.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)
+                && roles.percent(50)) {
+            makeLastGroupIndependent(submitted.getSpecBuilder());
+        }
         return submitted.build();
+    }
+
+    /** A job of one group mostly gets a single task of the same size as its gang. */
+    private void makeLastGroupIndependent(JobSpec.Builder spec) {
+        TaskGroup last = spec.getGroups(spec.getGroupsCount() - 1);
+        if (last.getSpares() > 0 || last.getTopology().getSliceTasks() > 0) {
+            return;
+        }
+        spec.getGroupsBuilder(spec.getGroupsCount() - 1).setRestart(RestartScope.RESTART_SCOPE_TASK);
+        if (spec.getGroupsCount() == 1 && (spec.hasCheckpoint() || roles.percent(70))) {
+            spec.addGroups(0, last.toBuilder().setName("f").setCount(1).clearMinCount());
+        }
     }
 
     /** Inserts a rolling maintenance of each part. */

@@ -8,6 +8,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,21 @@ record Gang(JobEntry entry, List<Held> held, boolean running) {
     boolean isRigid() {
         return spec().getGroupsList().stream()
                 .allMatch(group -> Slot.minimum(group) == group.getCount() && group.getSpares() == 0);
+    }
+
+    /** Returns whether the job runs with an independent group below its minimum. */
+    boolean isBelowMinimum() {
+        return running
+                && spec().getGroupsList().stream()
+                        .anyMatch(group -> Slot.isIndependent(group) && members(group) < Slot.minimum(group));
+    }
+
+    private long members(TaskGroup group) {
+        return entry.tasks().stream()
+                .filter(task -> task.getGroup().equals(group.getName())
+                        && task.getState() != TaskState.TASK_STATE_PENDING
+                        && !task.getLeaving())
+                .count();
     }
 
     TaskGroup group(String name) {

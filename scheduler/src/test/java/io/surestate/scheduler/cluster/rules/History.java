@@ -208,9 +208,16 @@ final class History {
         }
         step.taker().filter(taker -> taker.kind() == Taker.Kind.GROWTH).ifPresent(taker -> {
             Gang gang = taker.gang();
-            long added = taker.slots().stream().filter(slot -> !slot.isSpare()).count();
-            of(gang.uid()).paidOffMillis =
-                    now + 2 * gang.restartMillis() * gang.tasks().size() / added;
+            long added = taker.slots().stream()
+                    .filter(slot -> !slot.isSpare() && !Slot.isIndependent(slot.group()))
+                    .count();
+            long size = gang.tasks().stream()
+                    .filter(task -> !Slot.isIndependent(task.slot().group()))
+                    .count();
+            if (added == 0) {
+                return;
+            }
+            of(gang.uid()).paidOffMillis = now + 2 * gang.restartMillis() * size / added;
         });
     }
 

@@ -21,6 +21,7 @@ record IdleRule(Findings findings) {
             case REPLACEMENT -> Check.NO_REPLACEMENT_FITS_AT_REST;
             case MOVE -> Check.NO_MOVE_FITS_AT_REST;
         };
+        findings.decided(Extra.ROLES, () -> taker.slots().stream().anyMatch(slot -> Slot.isIndependent(slot.group())));
         Set<String> givenUp = taker.givenUp().stream().map(Held::id).collect(Collectors.toSet());
         Optional<List<Host>> free = new ExhaustiveFit(model, taker)
                 .find(givenUp::contains, model.inService, ExhaustiveFit.ANY_RACKS, any -> true);

@@ -139,14 +139,16 @@ record JobActions(Driver driver) {
     }
 
     void crash(Pick pick) {
-        pick(pick, "crash of", this::runsWithCheckpoints).ifPresent(entry -> {
-            List<Task> tasks = placed(entry);
-            Task task = tasks.get(pick.number() % tasks.size());
-            driver.fail(cluster -> report(
-                    cluster,
-                    task,
-                    report -> report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1)));
-        });
+        pick(pick, "crash of", entry -> runsWithCheckpoints(entry) || (entry.hasIndependent() && runs(entry)))
+                .ifPresent(entry -> {
+                    List<Task> tasks = placed(entry);
+                    Task task = tasks.get(pick.number() % tasks.size());
+                    driver.fail(cluster -> report(
+                            cluster,
+                            task,
+                            report ->
+                                    report.setState(TaskState.TASK_STATE_FAILED).setExitCode(1)));
+                });
     }
 
     /** Fences the node of the last task of an elastic gang that has slices to spare. */

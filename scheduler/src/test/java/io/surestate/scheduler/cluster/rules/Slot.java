@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster.rules;
 
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import java.util.ArrayList;
@@ -10,6 +11,15 @@ import java.util.List;
 record Slot(TaskGroup group, int index) {
     static int minimum(TaskGroup group) {
         return group.getMinCount() == 0 ? group.getCount() : group.getMinCount();
+    }
+
+    static boolean isIndependent(TaskGroup group) {
+        return group.getRestart() == RestartScope.RESTART_SCOPE_TASK;
+    }
+
+    /** Returns how many of an elastic group's first parts the others cannot do without. */
+    static int meetingParts(TaskGroup group) {
+        return isIndependent(group) ? 0 : 1;
     }
 
     /** Returns how many tasks join or leave an elastic group together. */

@@ -52,7 +52,8 @@ record Step(Optional<Taker> taker, List<Held> placed, List<Held> givenUp, List<V
     }
 
     private static Taker.Kind kind(Gang gang, GangPlacement planned, List<Held> placed) {
-        if (gang.status().hasRestart()) {
+        if (gang.status().hasRestart()
+                || (gang.isBelowMinimum() && planned.getMove().isEmpty() && !planned.getNominate())) {
             return Taker.Kind.REPLACEMENT;
         }
         if (gang.status().getPhase() == JobPhase.JOB_PHASE_PENDING) {

@@ -62,7 +62,8 @@ record Taker(Gang gang, Kind kind, List<Slot> slots, List<Held> givenUp) {
     /** Returns for how long it may keep what it takes. */
     long millis(long now) {
         long expires = gang.status().getExpiresMillis();
-        boolean goesOn = grows() || (kind == Kind.MOVE && !kept().isEmpty());
+        boolean goesOn =
+                grows() || (kind == Kind.REPLACEMENT && gang.running()) || (kind == Kind.MOVE && !kept().isEmpty());
         return goesOn && expires != 0 ? expires - now : gang.limit();
     }
 

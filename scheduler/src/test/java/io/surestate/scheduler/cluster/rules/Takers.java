@@ -18,6 +18,11 @@ final class Takers {
         for (Gang gang : model.gangs) {
             if (gang.isWaiting(model.now)) {
                 takers.add(Taker.start(gang));
+            } else if (gang.isBelowMinimum()) {
+                replacement(gang, List.of()).slots().stream()
+                        .filter(slot -> isOpen(gang, slot))
+                        .limit(1)
+                        .forEach(slot -> takers.add(new Taker(gang, Taker.Kind.REPLACEMENT, List.of(slot), List.of())));
             } else if (gang.isOwn() && gang.running() && !model.history.mayDelayGrowth(gang)) {
                 for (TaskGroup group : gang.spec().getGroupsList()) {
                     addGrowth(model, gang, group, takers);

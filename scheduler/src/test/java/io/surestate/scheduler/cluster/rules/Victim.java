@@ -34,7 +34,7 @@ record Victim(Gang gang, Kind kind, List<Held> held) {
             List<Held> spares = gang.spares(group);
             spares.forEach(spare -> victims.add(new Victim(gang, Kind.SPARE, List.of(spare))));
             List<List<Held>> parts = Slot.minimum(group) < group.getCount() ? gang.parts(group) : List.of();
-            for (List<Held> part : parts.subList(Math.min(1, parts.size()), parts.size())) {
+            for (List<Held> part : parts.subList(Math.min(Slot.meetingParts(group), parts.size()), parts.size())) {
                 List<Held> held = new ArrayList<>(part);
                 spares.stream()
                         .filter(spare ->

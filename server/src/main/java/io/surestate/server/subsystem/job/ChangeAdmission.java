@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequeueJobRequest;
@@ -18,6 +19,8 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.change.SignalJobHandler;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -129,19 +132,32 @@ final class ChangeAdmission {
         if (request.getTarget() == SignalTarget.UNRECOGNIZED) {
             throw Problems.invalid(Names.message("target", request.getTargetValue() + "", "SCRIPT, ALL or none"));
         }
-        return (view, target) -> Envelope.newBuilder()
-                .setSignalJob(SignalJob.newBuilder()
-                        .setTenant(target.tenant())
-                        .setJob(target.job())
-                        .setNumber(number)
-                        .setTarget(request.getTarget()));
+        Problems.length("group", request.getGroup(), ApiLimits.NAME_CHARS_MAX);
+        return (view, target) -> {
+            SignalJob.Builder command = SignalJob.newBuilder()
+                    .setTenant(target.tenant())
+                    .setJob(target.job())
+                    .setNumber(number)
+                    .setTarget(request.getTarget())
+                    .setGroup(request.getGroup());
+            if (request.hasIndex()) {
+                command.setIndex(request.getIndex());
+            }
+            if (SignalJobHandler.selectsTasks(command)) {
+                Problems.belowLevel(view, FeatureLevels.TASK_SIGNALS).ifPresent(refused -> {
+                    throw refused;
+                });
+            }
+            return Envelope.newBuilder().setSignalJob(command);
+        };
     }
 
     /** Whether the command may name a job that is in a peer region. */
     static boolean reachesOtherRegions(Envelope.Builder command) {
         return switch (command.getCommandCase()) {
             case UPDATE_JOB -> !command.getUpdateJob().hasSchedulerReason();
-            case CANCEL_JOB, AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> true;
+            case SIGNAL_JOB -> !SignalJobHandler.selectsTasks(command.getSignalJob());
+            case CANCEL_JOB, AMEND_JOB, REQUEUE_JOB -> true;
             default -> false;
         };
     }

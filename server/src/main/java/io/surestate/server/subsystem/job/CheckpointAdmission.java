@@ -162,7 +162,9 @@ public record CheckpointAdmission(StateView view, String tenant, String principa
     }
 
     private static List<TaskGroup> publishers(JobSpec spec) {
-        return spec.getGroupsList();
+        return spec.getGroupsList().stream()
+                .filter(group -> !GroupSize.independent(group))
+                .toList();
     }
 
     /** Each task goes on from the step of the task with its group and index. Those of an elastic group share their steps. */

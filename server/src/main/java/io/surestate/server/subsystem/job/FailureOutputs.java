@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.FailureOutput;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -26,7 +27,7 @@ public record FailureOutputs(Function<JobEvent, Optional<ByteString>> decryption
 
     List<FailureOutput> of(StateView view, Job job) {
         JobStatus status = job.getStatus();
-        if (status.getAttempt() <= 1
+        if (!JobGates.hasRestarted(job)
                 && status.getFailures() + status.getIgnoredFailures() + status.getSizingRetries() == 0) {
             return List.of();
         }

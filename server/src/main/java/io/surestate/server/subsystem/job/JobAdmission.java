@@ -260,6 +260,7 @@ public final class JobAdmission {
         return request.stream()
                 .map(TaskSizes::asRequested)
                 .map(group -> JobClasses.asStated(group.toBuilder()).build())
+                .map(group -> VendorAdmission.admit(group, JobAdmission::alone))
                 .map(JobAdmission::group)
                 .toList();
     }
@@ -289,9 +290,14 @@ public final class JobAdmission {
                 throw Problems.invalid(Names.message(field + ".name", init.getName(), "unique in the group"));
             }
             TaskGroup alone = InitContainers.asGroup(request, init);
-            process(field + "." + init.getName(), alone);
-            var _ = env(field + "." + init.getName() + ".env", alone.getEnvList());
+            alone(field + "." + init.getName(), alone);
         }
+    }
+
+    /** Checks a container or a variant of a group as if it were a group. */
+    private static void alone(String at, TaskGroup group) {
+        process(at, group);
+        var _ = env(at + ".env", group.getEnvList());
     }
 
     private static void process(String at, TaskGroup request) {

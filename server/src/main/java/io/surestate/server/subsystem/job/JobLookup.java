@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Finds a job by any of its ids, live or finished. */
 public final class JobLookup {
-    private static final int ARCHIVED_MAX = 100_000;
+    private static final int ARCHIVED_MAX = 100_000 + JobLimits.TASK_RESTARTS_MAX;
 
     private JobLookup() {}
 
@@ -36,9 +37,9 @@ public final class JobLookup {
                 .orElseGet(() -> new Found(job, lastTasks(view, job), false));
     }
 
-    /** The last attempt of each task, in the order of the spec; an elastic gang's members may have joined at different ones. */
+    /** The last attempt of each task, in the order of the spec; elastic and independent tasks have attempts of their own. */
     static List<Task> lastTasks(StateView view, Job job) {
-        boolean elastic = job.getSpec().getGroupsList().stream().anyMatch(GroupSize::elastic);
+        boolean elastic = job.getSpec().getGroupsList().stream().anyMatch(GroupSize::changesWhileRunning);
         int count = job.getSpec().getGroupsList().stream()
                 .mapToInt(TaskGroup::getCount)
                 .sum();

@@ -1,10 +1,14 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.Names;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.task.CheckpointSources;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.RestartScope;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.server.api.Problems;
+import java.util.function.BiConsumer;
 
 /** Refuses a job whose rules for restarts contradict each other. Pure. */
 final class RestartAdmission {
@@ -22,6 +26,7 @@ final class RestartAdmission {
             throw Problems.invalid(
                     "regions: set (expected: none in a job that names a checkpoint, which stays in its region)");
         }
+        spec.getGroupsList().forEach(group -> checkScope(spec, group));
         if (spec.getNoRequeue()) {
             exclude("retry.maxAttempts above 1", attempts > 1);
             exclude("retry.exitCodes.ignore", spec.getRetry().getExitCodes().getIgnoreCount() > 0);
@@ -30,6 +35,27 @@ final class RestartAdmission {
             exclude("minCount", spec.getGroupsList().stream().anyMatch(GroupSize::elastic));
             exclude("spares", spec.getGroupsList().stream().anyMatch(group -> group.getSpares() > 0));
         }
+    }
+
+    private static void checkScope(JobSpec spec, TaskGroup group) {
+        String field = "groups." + group.getName() + ".restart";
+        JobAdmission.known(field, group.getRestart(), RestartScope.UNRECOGNIZED);
+        if (!GroupSize.independent(group)) {
+            return;
+        }
+        exclude("restart: TASK", spec.getNoRequeue());
+        BiConsumer<Boolean, String> refuse = (given, expected) -> {
+            if (given) {
+                throw Problems.invalid(field + ": TASK (expected: " + expected + ")");
+            }
+        };
+        refuse.accept(group.getLeader(), "not with leader, since the gang's end ends the job");
+        refuse.accept(group.getSpares() > 0, "not with spares; a minCount below count leaves room for losses");
+        refuse.accept(group.getTopology().getSliceTasks() > 0, "not with sliceTasks, since a slice restarts whole");
+        refuse.accept(!spec.getScheduler().equals(Names.SCHEDULER_DEFAULT), "the built-in scheduler");
+        refuse.accept(
+                (spec.hasCheckpoint() || spec.hasStall()) && !GroupSize.hasGang(spec),
+                "GANG in at least one group, since only the gang has checkpoints and stalls");
     }
 
     private static void exclude(String field, boolean given) {

@@ -33,11 +33,11 @@ final class RuntimeEnvironmentAdmission {
         DeviceSharing sharing = requested.getDeviceSharing();
         JobAdmission.known(field, sharing, DeviceSharing.UNRECOGNIZED);
         boolean all = sharing == DeviceSharing.DEVICE_SHARING_ALL;
-        if (GroupSize.elastic(requested) && (all || sharing == DeviceSharing.DEVICE_SHARING_PEER)) {
+        if (GroupSize.changesWhileRunning(requested) && (all || sharing == DeviceSharing.DEVICE_SHARING_PEER)) {
             throw Problems.invalid(Names.message(
                     field,
                     all ? "ALL" : "PEER",
-                    "NONE in an elastic group, whose tasks release their devices one by one"));
+                    "NONE in an elastic or independent group, whose tasks release their devices one by one"));
         }
         boolean partial = requested.getResources().getDevicesList().stream()
                 .anyMatch(device -> device.getShareMilli() % 1000 != 0

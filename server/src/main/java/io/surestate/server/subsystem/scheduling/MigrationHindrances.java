@@ -32,7 +32,9 @@ record MigrationHindrances(ClusterState state, MigrationCandidate gang, JobEntry
         Job job = entry.job();
         boolean mayShrink = !job.getSpec().hasCheckpoint()
                 && job.getSpec().getGroupsList().stream().anyMatch(GroupSize::elastic);
-        return ofService().or(this::ofJob).or(() -> mayShrink ? Optional.empty() : ofRestart());
+        boolean onlyIndependent = gang.allocations().stream()
+                .allMatch(one -> entry.isIndependent(one.getTask().getGroup()));
+        return ofService().or(this::ofJob).or(() -> mayShrink || onlyIndependent ? Optional.empty() : ofRestart());
     }
 
     /** Returns why a drain would discard work if it restarted the gang now. */

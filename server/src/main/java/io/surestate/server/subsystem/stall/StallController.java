@@ -151,17 +151,18 @@ final class StallController implements Controller {
         return Optional.of(stall);
     }
 
-    /** The running tasks if all are quiet; none if one is not, or is about to start. */
+    /** The running tasks of the gang if all are quiet; none if one is not, or is about to start. */
     private List<Member> quietMembers(JobEntry entry) {
         JobStatus status = entry.job().getStatus();
-        if (status.getPhase() != JobPhase.JOB_PHASE_RUNNING
-                || status.getCompleting()
-                || entry.count(TaskState.TASK_STATE_ALLOCATED) + entry.count(TaskState.TASK_STATE_STARTING) > 0) {
+        if (status.getPhase() != JobPhase.JOB_PHASE_RUNNING || status.getCompleting()) {
             return List.of();
         }
         List<Member> members = new ArrayList<>();
         int position = 0;
-        for (Task task : entry.tasks()) {
+        for (Task task : entry.gangTasks()) {
+            if (task.getState() == TaskState.TASK_STATE_ALLOCATED || task.getState() == TaskState.TASK_STATE_STARTING) {
+                return List.of();
+            }
             if (task.getState() == TaskState.TASK_STATE_RUNNING
                     && task.getExitState() == TaskState.TASK_STATE_UNSPECIFIED) {
                 Optional<QuietTask> report = quiet.of(task.getNode(), task.getAllocationId());
@@ -205,10 +206,10 @@ final class StallController implements Controller {
                 .toList();
         List<Diagnosis.Observed> ranks = new ArrayList<>(found);
         if (!numbered) {
-            ranks.addAll(ExitedRanks.ofTasks(List.copyOf(entry.tasks()), found));
+            ranks.addAll(ExitedRanks.ofTasks(List.copyOf(entry.gangTasks()), found));
         } else if (answered.size() == members.size() && listsAllRanks(answered)) {
             List<String> nodes =
-                    entry.tasks().stream().map(Task::getNode).distinct().toList();
+                    entry.gangTasks().stream().map(Task::getNode).distinct().toList();
             ranks.addAll(ExitedRanks.ofLauncher(found, nodes.size() == 1 ? nodes.get(0) : ""));
         }
         ranks.sort(Comparator.comparingInt(observed -> observed.rank().getRank()));

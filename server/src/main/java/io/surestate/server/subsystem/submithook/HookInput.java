@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.submithook;
 
+import io.surestate.api.ImageReference;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.Identity;
@@ -58,6 +59,7 @@ final class HookInput {
         facts.put("exclusive", group.getExclusive());
         facts.put("nodeSelector", group.getNodeSelectorList());
         facts.put("image", group.getImage());
+        facts.put("images", ImageReference.namedBy(group));
         facts.put("workingDir", group.getWorkingDir().isEmpty() ? group.getSubmitDir() : group.getWorkingDir());
         facts.put("output", group.getOutput());
         facts.put("error", group.getError());

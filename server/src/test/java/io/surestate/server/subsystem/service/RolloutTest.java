@@ -162,6 +162,24 @@ class RolloutTest {
     }
 
     @Test
+    void eachReplicaHasABackoffOfItsOwn() {
+        ServiceCluster at = new ServiceCluster(6);
+        at.start(spec("v1", 6));
+        List<Integer> gaps = new ArrayList<>();
+        for (int replica : List.of(1, 2, 3, 4, 5, 6, 7, 13)) {
+            at.cluster.succeed("chat-" + replica);
+            int seconds = 0;
+            for (; at.cluster.running().size() < 6; seconds++) {
+                at.pass(1);
+            }
+            gaps.add(seconds);
+        }
+
+        // Replica 7 has replaced the first, and 13 has replaced 7.
+        assertThat(gaps).containsExactly(2, 2, 2, 2, 2, 2, 3, 5);
+    }
+
+    @Test
     void aReplicaThatKeepsFailingIsReplacedEverMoreSlowly() {
         ServiceCluster at = new ServiceCluster(1);
         at.start(spec("v1", 1));

@@ -19,6 +19,7 @@ import io.surestate.statemachine.job.BrokenSlices;
 import io.surestate.statemachine.job.FailedAttempts;
 import io.surestate.statemachine.job.Gang;
 import io.surestate.statemachine.job.InPlaceRestart;
+import io.surestate.statemachine.job.IndependentTasks;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.job.JobTimers;
@@ -64,6 +65,8 @@ public final class ReconcileJobsHandler {
             InPlaceRestart.timeIsUp(txn, job);
         } else if (timers.brokenSlices() <= txn.timeMillis()) {
             BrokenSlices.timeIsUp(txn, job);
+        } else if (timers.belowMinimum() <= txn.timeMillis()) {
+            IndependentTasks.requeue(txn, job.getUid());
         } else if (!found.getUnsatisfiable().isEmpty() && isCurrent(txn, job, found) && !keepsPending(txn, job)) {
             Job.Builder doomed = job.toBuilder();
             doomed.getStatusBuilder().setEndCause(EndCause.END_CAUSE_DEPENDENCY);

@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 
 /** Sets the desired size of an elastic group. Excess tasks are stopped; missing ones join through later plans. */
 public final class ResizeJobHandler {
+    private static final String RESIZED = "another number of tasks is wanted";
+
     public Outcome decide(StateTransaction txn, ResizeJob command) {
         Optional<JobEntry> found = LiveJobs.find(txn.state(), command.getTenant(), command.getJob());
         if (found.isEmpty()) {
@@ -98,8 +100,13 @@ public final class ResizeJobHandler {
         if (GroupSize.target(group) == count) {
             return Outcomes.job(job);
         }
-        if (!txn.state().nominatedFor(job.getUid()).isEmpty()) {
-            JobAllocations.withdraw(txn, job.getUid(), "another number of tasks is wanted");
+        boolean goesOn = GroupSize.independent(group) && entry.state().restartsInPlace();
+        if (goesOn) {
+            txn.state().nominatedFor(job.getUid()).stream()
+                    .filter(one -> one.getTask().getGroup().equals(group.getName()))
+                    .forEach(one -> txn.release(one, RESIZED));
+        } else if (!txn.state().nominatedFor(job.getUid()).isEmpty()) {
+            JobAllocations.withdraw(txn, job.getUid(), RESIZED);
         }
         TaskGroup resized = group.toBuilder().setTargetCount(count).build();
         int at = IntStream.range(0, job.getSpec().getGroupsCount())
@@ -116,13 +123,13 @@ public final class ResizeJobHandler {
                         + Words.counted(count, "task"));
         edit.commit();
         JobEntry now = txn.state().job(job.getUid()).orElseThrow();
-        if (now.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING) {
+        if (goesOn || now.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING) {
             ElasticMembership.shrink(
                     txn,
                     now,
                     resized,
                     command.getFewestDomains() && txn.hasLevel(FeatureLevels.SHRINK_BY_DOMAIN),
-                    "the gang becomes smaller");
+                    GroupSize.independent(group) ? "its group becomes smaller" : "the gang becomes smaller");
         }
         return Outcomes.job(txn.state().job(job.getUid()).orElseThrow().job());
     }

@@ -12,6 +12,7 @@ import io.surestate.api.v1.TaskSignal;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.SignalJob;
+import io.surestate.log.v1.SignalJobOrBuilder;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -29,15 +30,23 @@ public final class SignalJobHandler {
                 txn, command.getTenant(), command.getJob(), (within, job) -> signalAll(within, job, command));
     }
 
+    /** Returns whether the command is not for all tasks of its job. */
+    public static boolean selectsTasks(SignalJobOrBuilder command) {
+        return !command.getGroup().isEmpty() || command.hasIndex();
+    }
+
     private static Outcome signalAll(StateTransaction txn, Job job, SignalJob command) {
         String name = Signals.name(command.getNumber()).orElse("");
         List<Job> members = LiveJobs.members(txn, job);
         List<Job> running = members.stream()
-                .filter(member -> !runningTasks(txn, member).isEmpty())
+                .filter(member -> !runningTasks(txn, member, command).isEmpty())
                 .toList();
         if (name.isEmpty()) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "signal", Integer.toString(command.getNumber()), "1 to 31");
+        }
+        if (running.isEmpty() && selectsTasks(command)) {
+            return LiveJobs.illegal(job, "a job of this region in which such a task runs");
         }
         if (running.isEmpty() && members.stream().noneMatch(JobGates::isRemote)) {
             return LiveJobs.illegal(job, "a job with running tasks");
@@ -57,14 +66,17 @@ public final class SignalJobHandler {
     }
 
     /** A task that is still starting would get the signal before it has a handler. */
-    private static List<Task> runningTasks(StateTransaction txn, Job job) {
+    private static List<Task> runningTasks(StateTransaction txn, Job job, SignalJob command) {
         return OldAgents.placedTasks(txn, job).stream()
                 .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
+                .filter(task ->
+                        command.getGroup().isEmpty() || command.getGroup().equals(task.getGroup()))
+                .filter(task -> !command.hasIndex() || command.getIndex() == task.getIndex())
                 .toList();
     }
 
     private static void signal(StateTransaction txn, Job job, SignalJob command, String name) {
-        List<Task> tasks = runningTasks(txn, job);
+        List<Task> tasks = runningTasks(txn, job, command);
         for (Task task : tasks) {
             int count = task.getSignalsCount();
             txn.put(task.toBuilder()

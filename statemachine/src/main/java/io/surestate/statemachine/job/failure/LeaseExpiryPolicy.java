@@ -9,7 +9,7 @@ public final class LeaseExpiryPolicy {
     private LeaseExpiryPolicy() {}
 
     /**
-     * The requested policy. The default is STOP for jobs with checkpoints, saved state, elastic groups or spares, and KEEP
+     * The requested policy. The default is STOP for jobs with checkpoints, saved state, elastic or independent groups or spares, and KEEP
      * otherwise.
      */
     public static LeaseEnd effective(JobSpec spec) {
@@ -23,6 +23,7 @@ public final class LeaseExpiryPolicy {
     private static boolean goesOn(JobSpec spec) {
         return spec.hasCheckpoint()
                 || spec.hasSavesState()
-                || spec.getGroupsList().stream().anyMatch(group -> GroupSize.elastic(group) || group.getSpares() > 0);
+                || spec.getGroupsList().stream()
+                        .anyMatch(group -> GroupSize.changesWhileRunning(group) || group.getSpares() > 0);
     }
 }

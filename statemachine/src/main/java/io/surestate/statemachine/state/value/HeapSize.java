@@ -8,6 +8,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.VendorVariant;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.List;
@@ -100,6 +101,9 @@ public final class HeapSize {
         }
         for (EnvVar variable : group.getEnvList()) {
             bytes += of(variable.getName()) + of(variable.getValue());
+        }
+        for (VendorVariant variant : group.getVendorsList()) {
+            bytes += ofEntity(variant);
         }
         for (Mount mount : group.getMountsList()) {
             bytes += of(mount.getSource()) + of(mount.getTarget());

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.state.value;
 
 import io.surestate.api.JobFilters;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ public record JobTerm(Field field, String value) implements Comparable<JobTerm> 
         terms.add(new JobTerm(Field.QOS, job.getSpec().getQos()));
         terms.add(new JobTerm(Field.ARRAY, job.getElement().getArrayUid()));
         JobFilters.partitions(job).forEach(name -> terms.add(new JobTerm(Field.PARTITION, name)));
-        if (job.getStatus().getAttempt() > 1) {
+        if (JobGates.hasRestarted(job)) {
             terms.add(RETRIED);
         }
         terms.removeIf(term -> !term.isIndexed());

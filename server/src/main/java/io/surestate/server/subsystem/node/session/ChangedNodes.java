@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Service;
+import io.surestate.api.v1.TaskState;
 import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
@@ -23,6 +24,9 @@ public final class ChangedNodes implements ApplyListeners {
     /** Changed jobs that may have {@link CheckpointRequests}, which concern all their nodes. */
     private final Map<String, Long> checkpointing = new ConcurrentHashMap<>();
 
+    /** Jobs of which a task has begun or ceased to run, which concerns all their nodes if they have peer lists. */
+    private final Map<String, Long> members = new ConcurrentHashMap<>();
+
     @Override
     public void applied(List<AppliedEntry> entries) {
         for (AppliedEntry entry : entries) {
@@ -33,6 +37,10 @@ public final class ChangedNodes implements ApplyListeners {
     private void add(Change change, long revision) {
         if (change instanceof Change.TaskPut put && !put.task().getNode().isEmpty()) {
             revisions.put(put.task().getNode(), revision);
+            if (put.task().getState() != TaskState.TASK_STATE_ALLOCATED
+                    && put.task().getState() != TaskState.TASK_STATE_STARTING) {
+                members.put(put.task().getJobUid(), revision);
+            }
         } else if (change instanceof Change.JobPut put && CheckpointRequests.mayBeDue(put.job())) {
             checkpointing.put(put.job().getUid(), revision);
         } else if (change instanceof Change.AllocationPut put) {
@@ -74,6 +82,7 @@ public final class ChangedNodes implements ApplyListeners {
         segments.clear();
         firstTasks.clear();
         checkpointing.clear();
+        members.clear();
     }
 
     /** Takes the nodes whose changes the view at this revision holds; later changes stay. */
@@ -94,6 +103,11 @@ public final class ChangedNodes implements ApplyListeners {
     /** Takes likewise the uids of jobs that may have a request for a checkpoint. */
     List<String> takeCheckpointingUpTo(long revision) {
         return take(checkpointing, revision);
+    }
+
+    /** Takes likewise the uids of jobs of which a task has begun or ceased to run. */
+    List<String> takeMembersUpTo(long revision) {
+        return take(members, revision);
     }
 
     private static List<String> take(Map<String, Long> revisions, long revision) {

@@ -25,7 +25,7 @@ final class CheckpointRequests {
         if (entry.state() != JobState.RUNNING) {
             return 0;
         }
-        return entry.tasks().stream()
+        return entry.gangTasks().stream()
                 .filter(Task::getLeaving)
                 .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream())
                 .mapToLong(allocation -> Math.max(1, allocation.getChangedMillis()))

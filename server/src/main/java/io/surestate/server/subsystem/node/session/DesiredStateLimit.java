@@ -64,6 +64,7 @@ final class DesiredStateLimit {
         DesiredTask.Builder brief = task.toBuilder()
                 .clearGroup()
                 .clearRank()
+                .clearGang()
                 .clearImages()
                 .clearSecrets()
                 .clearNetwork()

@@ -26,6 +26,8 @@ final class DesiredStateUpdates {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long RESEND_CHECK_NANOS = 1_000 * NANOS_PER_MILLI;
 
+    private static final long PEER_NANOS_PER_TASK = NANOS_PER_MILLI / 4;
+
     private final Views views;
     private final ChangedNodes changed;
     private final Function<String, Optional<AgentSession>> sessions;
@@ -35,6 +37,9 @@ final class DesiredStateUpdates {
     private final Set<String> pending = new LinkedHashSet<>();
     /** When nodes with tasks still to start or stop are sent their desired state again. */
     private final Map<String, Resend> resends = new HashMap<>();
+
+    /** When the nodes of a job are sent its changed peer list, by its uid. */
+    private final Map<String, Long> peersDueNanos = new HashMap<>();
 
     private long resendCheckNanos;
     private volatile StartData startData = StartData.NONE;
@@ -63,6 +68,7 @@ final class DesiredStateUpdates {
     void begin() {
         pending.clear();
         resends.clear();
+        peersDueNanos.clear();
         resendCheckNanos = monotonicNanos.getAsLong();
     }
 
@@ -84,10 +90,11 @@ final class DesiredStateUpdates {
         notifyGangs(
                 view,
                 changed.takeCheckpointingUpTo(view.revision()),
-                entry -> entry.tasks().stream().anyMatch(Task::getLeaving));
+                entry -> entry.gangTasks().stream().anyMatch(Task::getLeaving));
         changed.takeSegmentsUpTo(view.revision())
                 .forEach(job -> pending.addAll(rankCache.segments().members(job).keySet()));
         long nowNanos = monotonicNanos.getAsLong();
+        notifyPeers(view, nowNanos);
         pending.removeIf(node -> sessions.apply(node)
                 .map(session -> send(session, rankCache, AgentLimits.DESIRED_RESEND_MILLIS_MIN))
                 .orElse(true));
@@ -95,6 +102,23 @@ final class DesiredStateUpdates {
             resendCheckNanos = nowNanos;
             resend(rankCache, nowNanos);
         }
+    }
+
+    /** Each node gets the whole list, so the changes of a job are collected for a time that grows with its size. */
+    private void notifyPeers(StateView view, long nowNanos) {
+        for (String uid : changed.takeMembersUpTo(view.revision())) {
+            view.state()
+                    .job(uid)
+                    .filter(JobEntry::hasIndependent)
+                    .ifPresent(entry -> peersDueNanos.putIfAbsent(
+                            uid, nowNanos + entry.tasks().size() * PEER_NANOS_PER_TASK));
+        }
+        List<String> due = peersDueNanos.entrySet().stream()
+                .filter(job -> nowNanos - job.getValue() >= 0)
+                .map(Map.Entry::getKey)
+                .toList();
+        due.forEach(peersDueNanos::remove);
+        notifyGangs(view, due, entry -> true);
     }
 
     private void notifyGangs(StateView view, List<String> uids, Predicate<JobEntry> concerned) {

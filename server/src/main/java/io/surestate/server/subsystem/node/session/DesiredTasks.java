@@ -19,6 +19,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.Maintenance;
 import io.surestate.api.v1.NodeHealth;
+import io.surestate.api.v1.PeerList;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.RepairOrder;
 import io.surestate.api.v1.Segment;
@@ -99,9 +100,12 @@ final class DesiredTasks {
                 .node(node)
                 .map(entry -> RetainedAttachments.on(rankCache.state(), entry))
                 .orElse(List.of());
-        return segments.isEmpty() && retained.isEmpty()
+        List<PeerList> peers =
+                rankCache.state().node(node).map(rankCache.peerLists()::on).orElse(List.of());
+        return segments.isEmpty() && retained.isEmpty() && peers.isEmpty()
                 ? limited
                 : limited.toBuilder()
+                        .addAllPeerLists(peers)
                         .addAllSegments(segments)
                         .addAllRetainedAttachments(retained)
                         .build();
@@ -130,6 +134,13 @@ final class DesiredTasks {
         if (job.isEmpty() || position.isEmpty()) {
             return task;
         }
+        if (job.get().isIndependent(ref.getGroup())) {
+            Gang alone = rankCache.alone(job.get(), job.get().tasks().get(position.getAsInt()));
+            return task.toBuilder()
+                    .setRank(Rank.getDefaultInstance())
+                    .setGang(alone)
+                    .build();
+        }
         GangRanks.Ranks gangRanks = rankCache.of(job.get());
         Rank rank = gangRanks.ranks().get(position.getAsInt());
         if (rank == null) {
@@ -149,7 +160,7 @@ final class DesiredTasks {
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
                 .map(task -> ReplicaTasks.complete(
                         rankCache.state(), entry.job(), task, desired(entry, rankCache, task, allocation)))
-                .map(task -> unsealed(task, startData))
+                .map(task -> GrantedGpus.fit(rankCache.state(), unsealed(task, startData)))
                 .map(task -> SlurmModeVariables.forStart(rankCache.state(), task))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
@@ -213,7 +224,6 @@ final class DesiredTasks {
 
     private static DesiredTask desired(JobEntry entry, GangRanks rankCache, Task task, Allocation allocation) {
         Job job = entry.job();
-        long checkpointRequest = rankCache.checkpointRequest(entry);
         GraceLimits grace = new GraceLimits(rankCache.state(), job);
 
         DesiredTask.Builder desired = DesiredTask.newBuilder()
@@ -222,11 +232,8 @@ final class DesiredTasks {
                 .setTenant(job.getTenant())
                 .setGroup(rankCache.group(entry, task.getGroup()))
                 .setOnLeaseEnd(allocation.getOnLeaseEnd())
-                .setResumeStep(job.getStatus().getCheckpoint().getStep())
                 .setStarted(started(task.getState()))
                 .setStop(allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
-                .setCheckpointFirst(job.getStatus().getPlannedStop() || (checkpointRequest != 0 && task.getLeaving()))
-                .setCheckpointRequest(checkpointRequest)
                 .setIgnoreCordons(job.getSpec().getIgnoreCordons())
                 .setGraceMillis(grace.graceMillis())
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
@@ -234,8 +241,29 @@ final class DesiredTasks {
             desired.setPrincipal(job.getPrincipal()).setLogin(job.hasLogin());
         }
         if (!desired.getStarted()) {
-            addLaunchData(job, desired);
+            addLaunchData(job, desired.setBackoffMillis(task.getBackoffMillis()).setGetsPeers(entry.hasIndependent()));
         }
+        if (desired.getStop() && (isStopping(job) || job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING)) {
+            desired.setStopCause(job.getStatus().getTermination().getCode());
+        }
+        desired.addAllSignals(task.getSignalsList());
+        if (job.getSpec().hasTimeLimitSignal() || job.getSpec().getCheckpoint().getSignalValue() != 0) {
+            desired.setCurrentTimeLimitMillis(job.getSpec().getTimeLimitMillis());
+        }
+        if (entry.isIndependent(task.getGroup())) {
+            desired.clearSavesState().clearResumeSource();
+        } else {
+            addGangData(job, task, rankCache.checkpointRequest(entry), grace, desired);
+        }
+        return desired.build();
+    }
+
+    /** Adds what concerns checkpoints and stalls, in which independent tasks take no part. */
+    private static void addGangData(
+            Job job, Task task, long checkpointRequest, GraceLimits grace, DesiredTask.Builder desired) {
+        desired.setResumeStep(job.getStatus().getCheckpoint().getStep())
+                .setCheckpointFirst(job.getStatus().getPlannedStop() || (checkpointRequest != 0 && task.getLeaving()))
+                .setCheckpointRequest(checkpointRequest);
         StallPolicies.of(job.getSpec())
                 .ifPresent(policy -> desired.setStallTimeoutMillis(policy.getTimeoutMillis())
                         .setStallPattern(policy.getPattern())
@@ -250,18 +278,10 @@ final class DesiredTasks {
             // A broken gang can commit no further checkpoint, and all its devices wait for the last task.
             desired.setGraceMillis(StallLimits.STOP_GRACE_MILLIS).setGraceExplicit(true);
         }
-        if (desired.getStop() && (isStopping(job) || job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING)) {
-            desired.setStopCause(job.getStatus().getTermination().getCode());
-        }
-        desired.addAllSignals(task.getSignalsList());
-        if (job.getSpec().hasTimeLimitSignal() || job.getSpec().getCheckpoint().getSignalValue() != 0) {
-            desired.setCurrentTimeLimitMillis(job.getSpec().getTimeLimitMillis());
-        }
         if (job.getSpec().hasCheckpoint()) {
             CheckpointPolicy policy = job.getSpec().getCheckpoint();
             desired.setCheckpoint(policy.toBuilder().setGraceMillis(grace.checkpointMillis(policy.getGraceMillis())));
         }
-        return desired.build();
     }
 
     /** Otherwise its termination is that of an earlier attempt. */

@@ -65,11 +65,11 @@ final class DevicePeers {
         return peer.build();
     }
 
-    /** Tasks of an elastic group leave one by one, and an open device file cannot be taken from those that stay. */
+    /** Tasks of an elastic or independent group leave one by one, and an open device file cannot be taken from those that stay. */
     private boolean shares(TaskGroup group, Claim claim) {
         return claim.getDevicesCount() > 0
                 && group.getDeviceSharing() != DeviceSharing.DEVICE_SHARING_NONE
-                && !GroupSize.elastic(group)
+                && !GroupSize.changesWhileRunning(group)
                 && claim.getDevicesList().stream().allMatch(share -> isShareable(share, group));
     }
 

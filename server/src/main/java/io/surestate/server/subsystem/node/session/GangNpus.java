@@ -33,15 +33,17 @@ final class GangNpus {
      * share an NPU or whose ranks alternate between nodes, for the Ascend 950, and if an agent has not described its NPUs.
      */
     static Map<String, List<HcclDevice>> of(ClusterState state, JobEntry job) {
-        List<TaskGroup> groups = job.job().getSpec().getGroupsList();
-        if (job.tasks().size() < 2
+        List<TaskGroup> groups = job.job().getSpec().getGroupsList().stream()
+                .filter(group -> !GroupSize.independent(group))
+                .toList();
+        if (job.gangTasks().size() < 2
                 || groups.stream().anyMatch(GroupSize::elastic)
                 || groups.stream().noneMatch(GangNpus::hasDevices)) {
             return Map.of();
         }
         Map<String, List<HcclDevice>> byNode = new HashMap<>();
         String previous = "";
-        for (Task task : job.tasks()) {
+        for (Task task : job.gangTasks()) {
             Optional<Allocation> allocation = state.allocation(task.getNode(), task.getAllocationId());
             if (allocation.isEmpty()
                     && job.group(task.getGroup()).filter(GangNpus::hasDevices).isPresent()) {

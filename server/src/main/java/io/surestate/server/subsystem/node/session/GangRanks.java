@@ -3,7 +3,6 @@ package io.surestate.server.subsystem.node.session;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
-import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.HcclDevice;
@@ -22,8 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Computes and caches the ranks of each gang's tasks for one state. Leader loop only. */
 final class GangRanks {
@@ -31,6 +28,7 @@ final class GangRanks {
 
     private final ClusterState state;
     private final Segments segments;
+    private final PeerLists peerLists = new PeerLists(this);
     private final Map<String, Ranks> known = new HashMap<>();
     private final Map<String, TaskGroup> groups = new HashMap<>();
     private final Map<String, Long> checkpointRequests = new HashMap<>();
@@ -38,6 +36,10 @@ final class GangRanks {
     GangRanks(ClusterState state) {
         this.state = state;
         this.segments = new Segments(state);
+    }
+
+    PeerLists peerLists() {
+        return peerLists;
     }
 
     Segments segments() {
@@ -59,6 +61,18 @@ final class GangRanks {
         return known.computeIfAbsent(job.job().getUid(), uid -> assignRanks(job));
     }
 
+    /** Returns the gang of one that an independent task is to its node. */
+    Gang alone(JobEntry job, Task task) {
+        GangNode.Builder node = node(task.getNode());
+        addTask(node, 0, granted(job.group(task.getGroup()).orElseThrow(), task));
+        return Gang.newBuilder()
+                .setJobUid(task.getJobUid())
+                .setTasks(1)
+                .setAttempt(task.getAttempt())
+                .addNodes(node)
+                .build();
+    }
+
     /** Returns the gang's {@link CheckpointRequests request for a checkpoint}. */
     long checkpointRequest(JobEntry job) {
         return CheckpointRequests.mayBeDue(job.job())
@@ -66,10 +80,13 @@ final class GangRanks {
                 : 0;
     }
 
-    /** A group as its tasks see it: the count of an elastic one is that of its present members. */
+    /** A group as its tasks see it: the count of an elastic one is that of its present members, and of an independent one its target. */
     TaskGroup group(JobEntry job, String name) {
         return groups.computeIfAbsent(job.job().getUid() + "/" + name, key -> {
             TaskGroup group = job.group(name).orElseThrow();
+            if (GroupSize.independent(group)) {
+                return group.toBuilder().setCount(GroupSize.target(group)).build();
+            }
             return GroupSize.elastic(group)
                     ? group.toBuilder().setCount(members(job, name)).build()
                     : group;
@@ -89,7 +106,7 @@ final class GangRanks {
         int attempt = 0;
         for (int position = 0; position < job.tasks().size(); position++) {
             Task task = job.tasks().get(position);
-            if (!isMember(task)) {
+            if (!isMember(task) || job.isIndependent(task.getGroup())) {
                 continue;
             }
             attempt = ranks.isEmpty() ? task.getAttempt() : attempt;
@@ -124,15 +141,18 @@ final class GangRanks {
         return task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving();
     }
 
-    /** An exclusive task has all cores of its node, and may have more GPUs than it asked for. */
+    /** An exclusive task has all cores of its node, and may have more GPUs than it asked for. Compute units name no number. */
     private Resources granted(TaskGroup group, Task task) {
-        Optional<NodeEntry> node = state.node(task.getNode()).filter(entry -> group.getExclusive());
+        Optional<NodeEntry> node =
+                state.node(task.getNode()).filter(entry -> group.getExclusive() || GrantedGpus.asksForUnits(group));
         if (node.isEmpty()) {
             return group.getResources();
         }
-        Resources.Builder granted = group.getResources().toBuilder()
-                .setCpuMillicores(node.get().usage().capacityCoreMilli());
-        if (group.getAllDevices()) {
+        Resources.Builder granted = group.getResources().toBuilder();
+        if (group.getExclusive()) {
+            granted.setCpuMillicores(node.get().usage().capacityCoreMilli());
+        }
+        if (group.getAllDevices() || GrantedGpus.asksForUnits(group)) {
             granted.clearDevices()
                     .addDevicesBuilder()
                     .setKind(DeviceKind.DEVICE_KIND_GPU)
@@ -142,13 +162,9 @@ final class GangRanks {
     }
 
     private static int gpusHeld(NodeEntry node, Task task) {
-        Set<Integer> held = node.allocation(task.getAllocationId()).stream()
-                .flatMap(allocation -> allocation.getClaim().getDevicesList().stream())
-                .map(DeviceShare::getOrdinal)
-                .collect(Collectors.toSet());
-        return (int) node.node().getSpec().getDevicesList().stream()
-                .filter(device -> device.getKind() == DeviceKind.DEVICE_KIND_GPU && held.contains(device.getOrdinal()))
-                .count();
+        return node.allocation(task.getAllocationId())
+                .map(held -> GrantedGpus.of(node, held).size())
+                .orElse(0);
     }
 
     private static void addTask(GangNode.Builder node, int rank, Resources resources) {
@@ -163,7 +179,7 @@ final class GangRanks {
                 .setGpus(node.getGpus() + gpus);
     }
 
-    private GangNode.Builder node(String name) {
+    GangNode.Builder node(String name) {
         NodeSpec spec = state.node(name).map(entry -> entry.node().getSpec()).orElse(NodeSpec.getDefaultInstance());
         String address = spec.getAddress().isEmpty() ? spec.getHostname() : spec.getAddress();
         return GangNode.newBuilder().setName(name).setAddress(address.equals(name) ? "" : address);

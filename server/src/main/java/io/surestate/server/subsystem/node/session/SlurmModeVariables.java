@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EnvVar;
+import io.surestate.statemachine.node.AgentVersions;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 
@@ -18,8 +19,8 @@ final class SlurmModeVariables {
         if (task.getStarted()
                 || task.getStop()
                 || state.node(task.getAllocation().getNode())
-                        .filter(entry ->
-                                entry.node().getStatus().getAgentVersion().startsWith("0.8."))
+                        .filter(entry -> AgentVersions.isLastRelease(
+                                entry.node().getStatus().getAgentVersion()))
                         .isEmpty()) {
             return task;
         }

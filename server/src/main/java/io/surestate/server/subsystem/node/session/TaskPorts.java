@@ -9,6 +9,7 @@ import io.surestate.api.v1.EnvVar;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
+import java.util.Map;
 
 /** Tells a task its job's named ports. They travel as variables, so agents need not know of them. Pure. */
 final class TaskPorts {
@@ -21,13 +22,16 @@ final class TaskPorts {
             return task;
         }
         int own = task.getAllocation().getFirstPort();
-        int master = job.tasks().stream()
-                .filter(GangRanks::isMember)
-                .findFirst()
-                .flatMap(first -> state.allocation(first.getNode(), first.getAllocationId()))
-                .map(Allocation::getFirstPort)
-                // Rank 0 has ended already.
-                .orElse(own);
+        boolean independent = job.isIndependent(task.getAllocation().getTask().getGroup());
+        int master = independent
+                ? own
+                : job.gangTasks().stream()
+                        .filter(GangRanks::isMember)
+                        .findFirst()
+                        .flatMap(first -> state.allocation(first.getNode(), first.getAllocationId()))
+                        .map(Allocation::getFirstPort)
+                        // Rank 0 has ended already.
+                        .orElse(own);
         DesiredTask.Builder desired = task.toBuilder();
         if (own == 0 || master == 0) {
             return desired.setStartErrorCode(EndCode.END_CODE_NETWORK_FAILED)
@@ -36,9 +40,10 @@ final class TaskPorts {
                                     + " (expected: that many in a row, free on all nodes of the job, in the upper half of their masterPorts)")
                     .build();
         }
-        PortNames.variables(names, own, master)
-                .forEach((name, value) -> desired.getGroupBuilder()
-                        .addEnv(EnvVar.newBuilder().setName(name).setValue(value)));
+        Map<String, String> variables = PortNames.variables(names, own, master);
+        variables.keySet().removeIf(name -> independent && name.startsWith(PortNames.MASTER_PREFIX));
+        variables.forEach((name, value) -> desired.getGroupBuilder()
+                .addEnv(EnvVar.newBuilder().setName(name).setValue(value)));
         return desired.build();
     }
 }

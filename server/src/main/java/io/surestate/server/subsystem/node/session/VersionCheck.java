@@ -54,14 +54,15 @@ final class VersionCheck {
     /** Fails a task that an agent of the last release would start without what it needs. */
     static DesiredTask forStart(Node node, DesiredTask task) {
         boolean needsNewAgent = task.hasResumeSource()
+                || task.getGetsPeers()
                 || task.getGroup().hasSetup()
                 || task.getGroup().getDataSetsList().stream().anyMatch(DataSet::hasSource);
-        return needsNewAgent && node.getStatus().getAgentVersion().startsWith("0.8.")
+        return needsNewAgent && AgentVersions.isLastRelease(node.getStatus().getAgentVersion())
                 ? task.toBuilder()
                         .setStartErrorCode(EndCode.END_CODE_LAUNCH_FAILED)
                         .setStartError(
                                 "the agent of node " + node.getName()
-                                        + " is too old for setup and for the checkpoints of other jobs (expected: 0.9.0 or newer)")
+                                        + " is too old for setup, independent tasks and the checkpoints of other jobs (expected: 0.9.0 or newer)")
                         .build()
                 : task;
     }

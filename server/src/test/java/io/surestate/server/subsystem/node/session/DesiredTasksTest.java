@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.CheckpointSource;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.DeviceHealth;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.server.fixture.BatchCluster;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DesiredTasksTest {
@@ -86,6 +92,55 @@ class DesiredTasksTest {
                         tuple(30_000L, 30_000L),
                         tuple(3_000L, 4_000L),
                         tuple(3_600_000L, 600_000L));
+    }
+
+    @Test
+    void aTaskGetsTheProgramOfItsVendorAndAProcessForEachGpuOfItsUnits() {
+        cluster.node(
+                "amd",
+                64,
+                spec -> IntStream.range(0, 4)
+                        .forEach(ordinal -> spec.addDevicesBuilder()
+                                .setOrdinal(ordinal)
+                                .setKind(DeviceKind.DEVICE_KIND_GPU)
+                                .setVendor("AMD")
+                                .setModel("MI300")
+                                .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY)));
+        Envelope.Builder units = Envelope.newBuilder();
+        units.getSetAcceleratorBuilder()
+                .getAcceleratorBuilder()
+                .setModel("MI300")
+                .addUnitsBuilder()
+                .setPrecision("fp16")
+                .setUnits(700);
+        cluster.run(units);
+        cluster.startingNoTasks().submit("any", spec -> {
+            TaskGroup.Builder group = spec.getGroupsBuilder(0).clearCommand();
+            group.getResourcesBuilder()
+                    .addDevicesBuilder()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setUnits(2_000)
+                    .setPrecision("fp16");
+            group.addEnvBuilder().setName("PET_NPROC_PER_NODE").setValue("gpu");
+            group.addEnvBuilder().setName("A").setValue("group");
+            group.addVendorsBuilder().setName("nvidia").setImage("cuda:1").addCommand("on-cuda");
+            group.addVendorsBuilder()
+                    .setName("amd")
+                    .setImage("rocm:1")
+                    .addCommand("on-rocm")
+                    .addEnvBuilder()
+                    .setName("A")
+                    .setValue("amd");
+        });
+
+        DesiredState desired = DesiredTasks.of(new GangRanks(cluster.server.state()), "amd", StartData.NONE);
+
+        TaskGroup group = desired.getTasks(0).getGroup();
+        assertThat(group.getImage() + " " + group.getCommandList()).isEqualTo("rocm:1 [on-rocm]");
+        assertThat(group.getEnvList())
+                .extracting(EnvVar::getName, EnvVar::getValue)
+                .containsOnly(tuple("PET_NPROC_PER_NODE", "3"), tuple("A", "amd"));
+        assertThat(desired.getGangs(0).getNodes(0).getGpus()).isEqualTo(3);
     }
 
     @Test
