@@ -44,6 +44,19 @@ class PythonLintTest {
     }
 
     @Test
+    void theExampleRunIsTyped() throws Exception {
+        String example = Repository.file("conf/examples/rl").toString();
+        run(
+                "mypy",
+                "--strict",
+                "--cache-dir=/dev/null",
+                "--ignore-missing-imports",
+                "--allow-subclassing-any",
+                example);
+        run("ruff", "check", "--no-cache", "--isolated", example);
+    }
+
+    @Test
     void theTestProgramsAreLinted() throws Exception {
         run(
                 "ruff",
