@@ -36,7 +36,7 @@ spec:
                     - {rule: self == oldSelf, message: cannot be changed}
                 count: {description: "Default: 1.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 resources:
-                  description: "Resources, with numbers of whole devices of any model."
+                  description: "Resources, with numbers of devices of any model."
                   type: object
                   properties:
                     cpu: {description: "CPU, up to 1,024 cores. Whole cores are exclusive; a fraction is a share of one more core. Default: with GPUs or NPUs, their share of the node's cores; otherwise 100m with `cpuBurst`.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
@@ -84,8 +84,8 @@ spec:
                     expansion_memory: {description: "This is another spelling of expansionMemory.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                     cpuBurst: {description: "A task with a fraction of a core may use all of that core while other tasks leave it idle. Default: false, and the fraction is its limit.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                     cpu_burst: {description: "This is another spelling of cpuBurst.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
-                    gpu: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
-                    gpus: {description: "This is another spelling of gpu.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
+                    gpu: {description: "A fraction such as 0.5 is that share of one GPU.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
+                    gpus: {description: "This is another spelling of gpu.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     npu: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     dpu: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     fpga: {x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
@@ -145,7 +145,7 @@ spec:
                       readOnly: {description: "Mount read-only. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       read_only: {description: "This is another spelling of readOnly.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 user: {description: "Account that runs the tasks; the agent's `drivers.users` must allow it. Default: the agent's `drivers.user`.", type: string}
-                deviceSharing: {description: "How tasks of the gang on one node share whole devices. Default: `PEER`; elastic groups always have `NONE`. Values: NONE, PEER, ALL.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
+                deviceSharing: {description: "How tasks of the gang on one node share whole devices. Default: `PEER`; elastic and independent groups always have `NONE`. Values: NONE, PEER, ALL.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
                 device_sharing: {description: "This is another spelling of deviceSharing.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
                 nodeSelector: {description: "Conditions on the labels of a task's node, all of which must hold; at most 32. Each is `KEY`, `!KEY`, `KEY=VALUE` or `KEY!=VALUE`, or several of these joined by `|` (or). The key `name` is the node's name, and a bare key also matches part of a device model. Default: any node.", type: array, items: {type: string}}
                 node_selector: {description: "This is another spelling of nodeSelector.", type: array, items: {type: string}}
@@ -317,6 +317,17 @@ spec:
                   properties:
                     command: {description: "A script for `sh -e` of at most 16,384 characters. Required.", type: string}
                     files: {description: "At most 32 files of up to 64Mi that decide the result, such as a lock file: in the upload or the working directory, or at an absolute path on the node. Default: none.", type: array, items: {type: string}}
+                restart: {description: "With `TASK` its tasks are independent: each restarts alone, and runs on while the gang restarts. Not with `leader`, spares or slices. Default: `GANG`. Values: GANG, TASK.", type: string, pattern: '(?i)^(GANG|TASK)$'}
+                vendors:
+                  description: "What the tasks run on the GPUs of each vendor, at most 8. They then run only on those, on whichever is free. Default: none."
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name: {description: "The vendor as `ssctl get node` shows it, such as `NVIDIA` or `AMD`, in any case. Required.", type: string}
+                      image: {description: "As the group's `image`. Default: the group's.", type: string}
+                      command: {description: "As the group's `command`. Default: the group's.", type: array, items: {type: string}}
+                      env: {description: "Variables beside the group's `env`, which they override. Default: none.", type: object, additionalProperties: {type: string}}
                 tenant: {description: "Tenant that owns the job; a tenant in the request header takes precedence. Default: `default`.", type: string}
                 uid: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 principal: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
@@ -421,7 +432,7 @@ spec:
                             readOnly: {description: "Mount read-only. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                             read_only: {description: "This is another spelling of readOnly.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                       user: {description: "Account that runs the tasks; the agent's `drivers.users` must allow it. Default: the agent's `drivers.user`.", type: string}
-                      deviceSharing: {description: "How tasks of the gang on one node share whole devices. Default: `PEER`; elastic groups always have `NONE`. Values: NONE, PEER, ALL.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
+                      deviceSharing: {description: "How tasks of the gang on one node share whole devices. Default: `PEER`; elastic and independent groups always have `NONE`. Values: NONE, PEER, ALL.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
                       device_sharing: {description: "This is another spelling of deviceSharing.", type: string, pattern: '(?i)^(NONE|PEER|ALL)$'}
                       nodeSelector: {description: "Conditions on the labels of a task's node, all of which must hold; at most 32. Each is `KEY`, `!KEY`, `KEY=VALUE` or `KEY!=VALUE`, or several of these joined by `|` (or). The key `name` is the node's name, and a bare key also matches part of a device model. Default: any node.", type: array, items: {type: string}}
                       node_selector: {description: "This is another spelling of nodeSelector.", type: array, items: {type: string}}
@@ -593,6 +604,17 @@ spec:
                         properties:
                           command: {description: "A script for `sh -e` of at most 16,384 characters. Required.", type: string}
                           files: {description: "At most 32 files of up to 64Mi that decide the result, such as a lock file: in the upload or the working directory, or at an absolute path on the node. Default: none.", type: array, items: {type: string}}
+                      restart: {description: "With `TASK` its tasks are independent: each restarts alone, and runs on while the gang restarts. Not with `leader`, spares or slices. Default: `GANG`. Values: GANG, TASK.", type: string, pattern: '(?i)^(GANG|TASK)$'}
+                      vendors:
+                        description: "What the tasks run on the GPUs of each vendor, at most 8. They then run only on those, on whichever is free. Default: none."
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name: {description: "The vendor as `ssctl get node` shows it, such as `NVIDIA` or `AMD`, in any case. Required.", type: string}
+                            image: {description: "As the group's `image`. Default: the group's.", type: string}
+                            command: {description: "As the group's `command`. Default: the group's.", type: array, items: {type: string}}
+                            env: {description: "Variables beside the group's `env`, which they override. Default: none.", type: object, additionalProperties: {type: string}}
                 retry:
                   description: "What happens when a task fails. Default: no retry."
                   type: object
@@ -626,7 +648,7 @@ spec:
                     grace: {description: "With `signal`, how long a planned stop waits for a new checkpoint; 1s to 10m, and cut to the tenant's `maxCheckpointGrace`. Default: 10m.", type: string}
                     rollBackAfter: {description: "After so many attempts have resumed from a step and failed without committing another, the job goes back to the newest earlier step that is kept; at once if the step was deleted. 1 to `retry.maxAttempts` minus 2. Default: it never does.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                     roll_back_after: {description: "This is another spelling of rollBackAfter.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
-                onLeaseEnd: {description: "What happens to tasks when their node's lease expires. Default: `STOP` for jobs with checkpoints, `savesState`, elastic groups or spares, else `KEEP`. Values: STOP, KEEP.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
+                onLeaseEnd: {description: "What happens to tasks when their node's lease expires. Default: `STOP` for jobs with checkpoints, `savesState`, elastic or independent groups or spares, else `KEEP`. Values: STOP, KEEP.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
                 on_lease_end: {description: "This is another spelling of onLeaseEnd.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
                 movable: {description: "Migrate the gang when one of its devices is quarantined, or one of its nodes is too hot or near its power limit. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 labels: {description: "Up to 64 labels. A key has up to 253 letters, digits and `._/-`, a value up to 253 characters. Default: none.", type: object, additionalProperties: {type: string}}

@@ -8,6 +8,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,17 @@ class VisibleDevicesTest {
                         .environment())
                 .containsEntry("ASCEND_VISIBLE_DEVICES", "5")
                 .containsEntry("ASCEND_RT_VISIBLE_DEVICES", ascend);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GPU, 250, 0.25", "GPU, 1000, 1", "GPU, 1, 0.001", "NPU, 500,"})
+    void aTaskIsToldItsShareOfAGpu(String kind, int milli, String share) {
+        NodeSpec.Builder node = NodeSpec.newBuilder();
+        node.addDevicesBuilder().setKind(DeviceKind.valueOf("DEVICE_KIND_" + kind));
+        Claim.Builder claim = Claim.newBuilder();
+        claim.addDevicesBuilder().setMilli(milli);
+
+        assertThat(DeviceVariables.gpuShare(claim.build(), holding(node, 0))).isEqualTo(Optional.ofNullable(share));
     }
 
     @Test

@@ -43,6 +43,8 @@ public final class TaskReports {
                 }
             }
         }
+        // A late success may have ended a job whose independent task is among the reports.
+        startedBefore.keySet().removeIf(uid -> txn.state().job(uid).isEmpty());
         startedBefore.forEach((uid, started) -> gang.settle(txn, uid, started));
         return stale;
     }

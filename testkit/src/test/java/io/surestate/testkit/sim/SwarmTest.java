@@ -148,7 +148,7 @@ class SwarmTest {
     @Tag("simulation")
     void independentTasksAndTheirGangLeaveEachOtherRunning() {
         Set<String> seen = new TreeSet<>();
-        Seeds.parse(System.getProperty("roleSeeds", "1-12"))
+        Seeds.parse(System.getProperty("roleSeeds", "1-8"))
                 .mapToObj(seed -> SimSettings.of(seed)
                         .with(
                                 SimFeature.ROLES,

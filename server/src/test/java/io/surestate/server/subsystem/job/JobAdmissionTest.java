@@ -20,6 +20,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.Role;
 import io.surestate.api.v1.TaskGroup;
@@ -90,6 +91,40 @@ class JobAdmissionTest {
 
     private static void expectInvalid(Job job, String field) {
         expectRefused(job, ErrorCode.ERROR_CODE_INVALID_ARGUMENT, field);
+    }
+
+    @Test
+    void independentTasksExcludeWhatNeedsAGang() {
+        Consumer<TaskGroup.Builder> alone = group -> group.setRestart(RestartScope.RESTART_SCOPE_TASK);
+        admit(group(alone));
+        expectInvalid(group(alone.andThen(group -> group.setSpares(1))), "groups.");
+        expectInvalid(group(alone.andThen(group -> group.setLeader(true))), "groups.");
+        expectInvalid(group(group -> group.setRestartValue(9)), "groups.");
+        Consumer<JobSpec.Builder> gangless = spec -> alone.accept(spec.getGroupsBuilder(0));
+        expectInvalid(spec(gangless.andThen(spec -> spec.setScheduler("mine"))), "groups.");
+        expectInvalid(spec(gangless.andThen(spec -> spec.getCheckpointBuilder().setIntervalMillis(1_000))), "groups.");
+        expectInvalid(spec(gangless.andThen(spec -> spec.setNoRequeue(true))), "noRequeue");
+    }
+
+    @Test
+    void eachVendorIsCheckedAsAGroup() {
+        Consumer<TaskGroup.Builder> amd = group -> group.addVendorsBuilder().setName("AMD");
+        Consumer<TaskGroup.Builder> onGpu = amd.andThen(group -> group.getResourcesBuilder()
+                .addDevicesBuilder()
+                .setKind(DeviceKind.DEVICE_KIND_GPU)
+                .setCount(1));
+        admit(group(onGpu));
+        expectInvalid(group(amd), "groups.");
+        expectInvalid(group(onGpu.andThen(amd)), "groups.");
+        expectInvalid(
+                group(onGpu.andThen(
+                        group -> group.addVendorsBuilder().setName("NVIDIA").setImage("cuda:1"))),
+                "groups.");
+        expectInvalid(
+                group(onGpu.andThen(
+                        group -> group.getVendorsBuilder(0).addEnvBuilder().setName("SURESTATE_JOB"))),
+                "groups.");
+        expectInvalid(group(onGpu.andThen(TaskGroup.Builder::clearCommand)), "groups.");
     }
 
     @Test
