@@ -51,6 +51,11 @@ install_build() {
 
 # configure_agent YAML: restarts the agent with these keys added to its "drivers", and those of $storage in that section.
 configure_agent() {
+  install /dev/stdin "$shared/attach" <<HOOK
+#!/bin/sh
+[ \$SURESTATE_POOL_TYPE != shared ] || exec ${volume_hook%/*}/shared-directory $shared/\$SURESTATE_NODE.conf
+exec $volume_hook
+HOOK
   cat >"$shared/surestate-agent.yaml" <<YAML
 clusterId: lab
 servers: ["$host_address:7300"]
@@ -59,8 +64,8 @@ drivers: {controlGroups: "${cgroups:-REQUIRED}", user: nobody, users: [daemon${m
 hooks:
   prolog: {program: /usr/local/sbin/lab-prolog}
   repair: {program: /usr/local/sbin/lab-repair, reboots: true}
-  attach: {program: $volume_hook}
-  detach: {program: $volume_hook}
+  attach: {program: $shared/attach}
+  detach: {program: $shared/attach}
 storage: {${storage:-}}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.

@@ -2,15 +2,17 @@
 # Checks on NFS 4.2 with root_squash. NFS-Ganesha serves a home of mode 700 from the host, and systemd automounts it on the node.
 # The host has the home at the same path, so it can be a second node, on which a gang goes on.
 
-checks+=(nfs_container nfs_shared_output nfs_outage nfs_cut_off nfs_without_cgroups)
+checks+=(nfs_container nfs_shared_output nfs_outage nfs_cut_off nfs_without_cgroups nfs_shared_volume)
 nfs=$state/homes
 home=$nfs/nobody
+volumes=$state/volumes
 
 start_nfs() {
   has_ended nfs || return 0
   local programs=$cache/nfs
   "$repository/.ci/daemons" "$programs" nfs-ganesha nfs-ganesha-vfs
   install -d -o nobody -m 700 "$home" "$home/project"
+  install -d -m 700 "$volumes/pool"
   echo samples >"$home/project/dataset"
   cat >"$state/ganesha.conf" <<CONF
 NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Plugins_Dir = "$programs/usr/lib/x86_64-linux-gnu/ganesha"; }
@@ -20,6 +22,10 @@ MDCACHE { Dir_Chunk = 0; }
 EXPORT {
   Export_Id = 1; Path = "$nfs"; Pseudo = /homes; Access_Type = RW; SecType = sys; Attr_Expiration_Time = 0;
   Squash = root_squash; Anonymous_Uid = 61234; Anonymous_Gid = 61234; FSAL { Name = VFS; }
+}
+EXPORT {
+  Export_Id = 2; Path = "$volumes"; Pseudo = /volumes; Access_Type = RW; SecType = sys; Attr_Expiration_Time = 0;
+  Squash = no_root_squash; FSAL { Name = VFS; }
 }
 CONF
   start_process nfs env LD_LIBRARY_PATH="$programs/usr/lib/ganesha:$programs/usr/lib/x86_64-linux-gnu" \
@@ -121,8 +127,8 @@ check_nfs_outage() {
 
 start_second_node() {
   printf '%s\n' "clusterId: lab" "nodeName: second" "address: $host_address" "servers: ['$host_address:7300']" "dataDir: $state/second" \
-    "drivers: {controlGroups: 'OFF', user: nobody}" >"$state/second.yaml"
-  start_process second-node "$state/surestate/bin/surestate-agent" --config "$state/second.yaml"
+    "drivers: {controlGroups: 'OFF', user: nobody}" "hooks: {attach: {program: $shared/attach}, detach: {program: $shared/attach}}" >"$state/second.yaml"
+  start_process second-node unshare --mount "$state/surestate/bin/surestate-agent" --config "$state/second.yaml"
   await 120 client sh -c 'ssctl get node second | grep -w READY'
   client ssctl node uncordon second
 }
@@ -152,6 +158,58 @@ check_nfs_cut_off() {
   # The first attempt has not run since the second began.
   expect earlier-2-0 "$(cat ticks-1-* | wc -c)"
   expect earlier-2-1 "$(cat ticks-1-* | wc -c)"
+}
+
+has_no_volumes() { [[ -z $(ls -A "$volumes/pool") ]] && client ssctl topology show | grep -F "fabricpool nfs  shared  1Gi of 1Gi free"; }
+
+# One job writes to its volume on the node, through NFS, and on the second node, in a pool that has room for that volume once.
+check_nfs_shared_volume() {
+  start_nfs
+  trap 'touch finish; stop_second_node' EXIT
+  on_node sh -ec 'mkdir -p /mnt/volumes; mountpoint -q /mnt/volumes ||
+    mount -t nfs4 -o "vers=4.2,actimeo=1,addr=$1,clientaddr=10.0.2.15" "$1:/volumes" /mnt/volumes' - "$host_address"
+  echo 'directory=/mnt/volumes/pool; limit() { :; }' >"$shared/lab.conf"
+  echo "directory=$volumes/pool mounts=$state/second-volumes; limit() { :; }" >"$shared/second.conf"
+  start_second_node
+  client ssctl apply -f - <<<'fabricpool: {name: nfs, type: SHARED, capacity: 1Gi}'
+  # Each task fails once after it has written, and then waits for the files of the others.
+  cat >task.sh <<TASK
+cd \$SURESTATE_POOLED_SHARED_PATH
+[ -e \$1 ] || { echo "from \$1" >\$1; exit 1; }
+until [ -s lab ] && [ -s second ] && [ -s container ]; do sleep 1; done
+echo \$PWD >\$2/\$1.path; cat lab second container >\$2/\$1.new; mv \$2/\$1.new \$2/\$1.read
+until [ -e \$2/finish ]; do sleep 1; done
+TASK
+  local name volume common='restart: TASK, resources: {cpu: 250m, memory: 128Mi}'
+  client ssctl job submit -f - <<JOB
+name: $job
+sharedVolume: {pool: nfs, size: 1Gi}
+groups:
+  - {name: lab, nodeSelector: [name=lab], command: [sh, $PWD/task.sh, lab, $PWD], $common}
+  - {name: second, nodeSelector: [name=second], command: [sh, $PWD/task.sh, second, $PWD], $common}
+  - {name: container, nodeSelector: [name=lab], image: "$image", mounts: [{source: $PWD, target: /check}], command: [sh, /check/task.sh, container, /check], $common}
+JOB
+  for name in lab second container; do
+    await 300 test -e $name.read || { client ssctl get job "$job"; return 1; }
+    expect $name.read "from lab" "from second" "from container"
+  done
+  client ssctl topology show | grep -E "fabricpool nfs  shared  0B? of 1Gi free"
+  volume=$(<lab.path)
+  [[ $(on_node findmnt -no FSTYPE "$volume") == nfs4 ]]
+
+  client timeout 600 ssctl job submit --wait -f - <<JOB
+name: $job-other
+groups:
+  - {name: main, nodeSelector: [name=lab], user: daemon, resources: {memory: 128Mi}, command: [sh, -c, 'cat $volume/lab; ls /mnt/volumes/pool; true']}
+JOB
+  client ssctl job logs "$job-other" 2>&1 | tee other.out
+  expect other.out "cat: $volume/lab: Permission denied" "ls: cannot open directory '/mnt/volumes/pool': Permission denied"
+
+  restart_agent
+  [[ $(on_node cat "$volume/second") == "from second" ]]
+  client ssctl job cancel "$job"
+  await 300 has_no_volumes
+  on_node test ! -e "$volume"
 }
 
 check_nfs_without_cgroups() {

@@ -763,6 +763,18 @@ spec:
                 imex_channel: {description: "This is another spelling of imexChannel.", type: string}
                 resumeFrom: {description: "The job starts from a copy of a committed step of an earlier job of the same owner: `JOB` for its newest, or `JOB@STEP`, by name or uid. Without a `checkpoint` of its own it gets that job's. Not with `regions`. Default: it starts from the beginning.", type: string}
                 resume_from: {description: "This is another spelling of resumeFrom.", type: string}
+                sharedVolume:
+                  description: "A volume that all its tasks read and write. It is deleted when the job ends or returns to the queue. Default: none."
+                  type: object
+                  properties:
+                    pool: {description: "The name of a fabric pool of type SHARED. The job runs only on its members. Required.", type: string}
+                    size: {description: "The size, which is charged once for the job; up to 2^53 bytes. Required.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                shared_volume:
+                  description: "This is another spelling of sharedVolume."
+                  type: object
+                  properties:
+                    pool: {type: string}
+                    size: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                 status: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 element: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 origin: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

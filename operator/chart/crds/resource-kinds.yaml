@@ -562,7 +562,7 @@ spec:
                 domain: {description: "Topology domains, such as {rack: r7}; at most 16.", type: object, additionalProperties: {type: string}}
                 nodeSelector: {description: "As the nodeSelector of a task group.", type: array, items: {type: string}}
                 node_selector: {description: "This is another spelling of nodeSelector.", type: array, items: {type: string}}
-                type: {description: "Required. Values: MEMORY, STORAGE.", type: string, pattern: '(?i)^(MEMORY|STORAGE)$'}
+                type: {description: "Required. Values: MEMORY, STORAGE, SHARED.", type: string, pattern: '(?i)^(MEMORY|STORAGE|SHARED)$'}
                 capacity: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
                 status: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 revision: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

@@ -188,6 +188,7 @@ def type_of(job: messages.Job) -> str:
 def is_builtin_only(group: messages.TaskGroup) -> bool:
     return bool(
         group.exclusive
+        or group.resources.shared_volume.pool
         or any(getattr(group.resources, name) for name in _BUILTIN_RESOURCES)
         or any(getattr(request, name) for request in group.resources.devices for name in _BUILTIN_DEVICES)
     )

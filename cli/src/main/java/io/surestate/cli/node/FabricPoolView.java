@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -63,7 +64,9 @@ record FabricPoolView(FabricPool pool, List<Domain> place, List<String> nodes) {
                     .map(Node::getName)
                     .filter(name -> !taken.contains(name))
                     .toList();
-            taken.addAll(drawing);
+            if (pool.getType() != FabricPoolType.FABRIC_POOL_TYPE_SHARED) {
+                taken.addAll(drawing);
+            }
             views.add(new FabricPoolView(pool, place(domains, inside), drawing));
         }
         return views;
@@ -87,7 +90,8 @@ record FabricPoolView(FabricPool pool, List<Domain> place, List<String> nodes) {
     }
 
     String headline() {
-        return "fabricpool " + pool.getName() + (isMemory() ? "  memory  " : "  storage  ")
+        return "fabricpool " + pool.getName() + "  "
+                + pool.getType().name().replace("FABRIC_POOL_TYPE_", "").toLowerCase(Locale.ROOT) + "  "
                 + Sizes.about(pool.getStatus().getFreeBytes()) + " of " + Sizes.about(pool.getCapacityBytes())
                 + " free";
     }

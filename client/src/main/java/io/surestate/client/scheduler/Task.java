@@ -45,6 +45,7 @@ public final class Task {
                 || request.getDeviceLinkBitsPerSecond() > 0
                 || request.getPooledMemoryBytes() > 0
                 || request.getPooledStorageBytes() > 0
+                || request.hasSharedVolume()
                 || request.getExpansionMemoryBytes() > 0
                 || request.getDevicesList().stream()
                         .anyMatch(one ->

@@ -21,6 +21,7 @@ final class AttachAnswers {
     private static final int VALUE_CHARS_MAX = 4_096;
     private static final int NUMA_NODE_MAX = 1_023;
     private static final String PATH = "path";
+    static final String VOLUME = "volume";
 
     private AttachAnswers() {}
 
@@ -49,6 +50,14 @@ final class AttachAnswers {
         return name.equals(PATH) && !text.startsWith("/")
                 ? Optional.of(Names.message(name, text, "an absolute path"))
                 : Optional.empty();
+    }
+
+    /** A hook that knows nothing of shared volumes passes too, but has served each task alone and deleted nothing. */
+    static Optional<String> unconfirmed(PooledAmount amount, JsonNode answer) {
+        return amount.getVolume().isEmpty() || answer.path(VOLUME).asText().equals(amount.getVolume())
+                ? Optional.empty()
+                : Optional.of("the hook does not support shared volumes (expected: an answer with \"volume\": \""
+                        + amount.getVolume() + "\")");
     }
 
     /** The task with the variables of its amounts. */

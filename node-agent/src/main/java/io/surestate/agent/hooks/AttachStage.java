@@ -9,6 +9,7 @@ import io.surestate.agent.stage.Preparation;
 import io.surestate.agent.stage.RecoveredTask;
 import io.surestate.agent.stage.Release;
 import io.surestate.agent.stage.TaskStage;
+import io.surestate.api.node.VolumeDeletions;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
@@ -155,6 +156,9 @@ public final class AttachStage implements TaskStage {
 
     @Override
     public Release release(KnownTask ended, Peers peers) {
+        if (VolumeDeletions.isOrder(ended.desired().getAllocation())) {
+            attachments.computeIfAbsent(ended.allocationId(), _ -> new Attachment(ended.desired()));
+        }
         Attachment attachment = attachments.get(ended.allocationId());
         if (attachment == null) {
             Optional<Attachment> previous = predecessor(ended.desired());

@@ -23,7 +23,7 @@ public interface Attacher {
     /** Makes this task the owner of what is attached under its {@code attachment_name}. */
     CompletableFuture<Hook.Result> handOver(DesiredTask task);
 
-    /** Tries all amounts that may be attached, the last one first. */
+    /** Tries all amounts that may be attached, the last one first. For an order to delete a shared volume, it does that. */
     CompletableFuture<Hook.Result> detach(DesiredTask task);
 
     /** Deletes the journal of a task that is detached. */

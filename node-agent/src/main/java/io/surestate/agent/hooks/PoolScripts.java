@@ -3,11 +3,13 @@ package io.surestate.agent.hooks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.surestate.agent.host.Account;
+import io.surestate.api.node.VolumeDeletions;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.PooledAmount;
 import io.surestate.daemon.Hook;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +72,9 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
                         journal().record(task, amount.getType(), JsonNodeFactory.instance.objectNode());
                         Hook.Result result = hooks.get().attach().run(call("attach", task, account, amount, Map.of()));
                         String failure = result.passed()
-                                ? AttachAnswers.problem(result.answer()).orElse("")
+                                ? AttachAnswers.problem(result.answer())
+                                        .or(() -> AttachAnswers.unconfirmed(amount, result.answer()))
+                                        .orElse("")
                                 : result.failure();
                         if (!failure.isEmpty()) {
                             return Hook.Result.of("attach of pool " + amount.getPool() + ": " + failure);
@@ -100,11 +104,15 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
     }
 
     private Hook.Result detach(DesiredTask task, Optional<Account> account, PooledAmount amount) throws IOException {
-        if (!journal().mayBeAttached(task, amount.getType())) {
+        boolean deletes = VolumeDeletions.isOrder(task.getAllocation());
+        if (!deletes && !journal().mayBeAttached(task, amount.getType())) {
             return Hook.Result.of("");
         }
         if (hooks.isEmpty()) {
             return Hook.Result.of("hooks.detach: not configured on this node");
+        }
+        if (deletes) {
+            return delete(hooks.get().detach(), task, amount);
         }
         Hook.Result result = hooks.get()
                 .detach()
@@ -120,6 +128,16 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
         return result;
     }
 
+    /** The servers repeat the order until it is reported done, so it needs no journal. */
+    private Hook.Result delete(Hook hook, DesiredTask order, PooledAmount volume) throws IOException {
+        Files.createDirectories(journal().directory(order));
+        Hook.Result result = hook.run(call("delete", order, Optional.empty(), volume, Map.of()));
+        return result.passed()
+                ? Hook.Result.of(
+                        AttachAnswers.unconfirmed(volume, result.answer()).orElse(""))
+                : result;
+    }
+
     private Hook.Call call(
             String event, DesiredTask task, Optional<Account> account, PooledAmount amount, Map<String, ?> more) {
         String type = amount.getType().name().replace("FABRIC_POOL_TYPE_", "").toLowerCase(Locale.ROOT);
@@ -133,6 +151,10 @@ public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) 
         environment.put("SURESTATE_POOL", amount.getPool());
         environment.put("SURESTATE_POOL_TYPE", type);
         environment.put("SURESTATE_POOL_BYTES", Long.toString(amount.getBytes()));
+        if (!amount.getVolume().isEmpty()) {
+            input.put(AttachAnswers.VOLUME, amount.getVolume());
+            environment.put("SURESTATE_VOLUME", amount.getVolume());
+        }
         return host.call(event, id, journal().directory(task), input, environment);
     }
 

@@ -29,8 +29,11 @@ public final class AttachConditions {
 
     /** Returns the condition that keeps a task with this request off a node. */
     public static Optional<NodeCondition> blocking(NodeStatusOrBuilder status, Resources request) {
-        return request.getPooledMemoryBytes() > 0 || request.getPooledStorageBytes() > 0
-                ? of(status)
-                : Optional.empty();
+        return concern(request) ? of(status) : Optional.empty();
+    }
+
+    /** Returns whether a task with this request needs the attach hook. */
+    public static boolean concern(Resources request) {
+        return request.getPooledMemoryBytes() > 0 || request.getPooledStorageBytes() > 0 || request.hasSharedVolume();
     }
 }

@@ -5,6 +5,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.PowerDraw;
 import io.surestate.api.Words;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceRequest;
@@ -64,7 +65,7 @@ final class NodeChecks {
         if (size.memoryBytes() < needs.getMemoryBytes()) {
             return less(bytes(size.memoryBytes(), "memory"), Words.bytes(needs.getMemoryBytes()));
         }
-        if (needs.getPooledMemoryBytes() + needs.getPooledStorageBytes() > 0 && !spec.getAttachesPools()) {
+        if (AttachConditions.concern(needs) && !spec.getAttachesPools()) {
             return Optional.of("has no attach hook");
         }
         if (!JobClasses.admits(group, spec)) {

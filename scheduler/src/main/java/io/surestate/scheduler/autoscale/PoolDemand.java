@@ -67,7 +67,8 @@ final class PoolDemand {
         return TaskGroup.newBuilder()
                 .setResources(group.getResources().toBuilder()
                         .clearPooledMemoryBytes()
-                        .clearPooledStorageBytes())
+                        .clearPooledStorageBytes()
+                        .clearSharedVolume())
                 .build();
     }
 

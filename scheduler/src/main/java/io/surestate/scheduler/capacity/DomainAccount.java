@@ -81,7 +81,12 @@ public final class DomainAccount {
         if (!fit.needs().isEmpty()) {
             tasks.merge(node.name(), sign, Integer::sum);
         }
-        fit.needs().forEach((label, amount) -> taken.merge(label, sign * amount, Long::sum));
+        // The ledger refuses a gang whose shared volume does not fit beside those of the same plan.
+        fit.needs().forEach((label, amount) -> taken.merge(label, isPerGang(label) ? 0 : sign * amount, Long::sum));
+    }
+
+    private boolean isPerGang(String label) {
+        return offers.isPresent() && offers.get().isPerGang(label);
     }
 
     /**
@@ -98,7 +103,9 @@ public final class DomainAccount {
             List<Fit> fits = trial.get();
             enforced = label -> false;
             (fits.isEmpty() ? trial.get() : fits)
-                    .forEach(fit -> fit.needs().forEach((label, amount) -> needs.merge(label, amount, Long::sum)));
+                    .forEach(fit -> fit.needs()
+                            .forEach((label, amount) ->
+                                    needs.merge(label, amount, isPerGang(label) ? Long::max : Long::sum)));
         } finally {
             enforced = label -> true;
         }

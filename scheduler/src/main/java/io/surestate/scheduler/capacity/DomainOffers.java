@@ -20,6 +20,9 @@ public interface DomainOffers {
     /** Returns false for the label that stands for a fabric pool which a node does not have. */
     boolean exists(String label);
 
+    /** Returns whether all tasks of a gang together need only what each of them does, as with a shared volume. */
+    boolean isPerGang(String label);
+
     long available(String label);
 
     /** Says why a job that needs this much waits. */

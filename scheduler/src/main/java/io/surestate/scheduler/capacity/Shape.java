@@ -2,6 +2,7 @@ package io.surestate.scheduler.capacity;
 
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.Names;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobType;
@@ -102,13 +103,14 @@ public final class Shape {
     }
 
     private static Resources ofDomains(Resources requested) {
-        return !requested.hasPower() && requested.getPooledMemoryBytes() == 0 && requested.getPooledStorageBytes() == 0
-                ? Resources.getDefaultInstance()
-                : Resources.newBuilder()
-                        .setPower(requested.getPower())
-                        .setPooledMemoryBytes(requested.getPooledMemoryBytes())
-                        .setPooledStorageBytes(requested.getPooledStorageBytes())
-                        .build();
+        if (!requested.hasPower() && !AttachConditions.concern(requested)) {
+            return Resources.getDefaultInstance();
+        }
+        Resources.Builder amounts = Resources.newBuilder()
+                .setPower(requested.getPower())
+                .setPooledMemoryBytes(requested.getPooledMemoryBytes())
+                .setPooledStorageBytes(requested.getPooledStorageBytes());
+        return (requested.hasSharedVolume() ? amounts.setSharedVolume(requested.getSharedVolume()) : amounts).build();
     }
 
     /** Returns the power cap and the pooled amounts of the request. */

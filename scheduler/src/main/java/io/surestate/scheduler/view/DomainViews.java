@@ -154,7 +154,7 @@ public final class DomainViews implements DomainOffers {
 
     @Override
     public boolean limits(Resources request) {
-        return !state.domains().isEmpty() || request.getPooledMemoryBytes() > 0 || request.getPooledStorageBytes() > 0;
+        return !state.domains().isEmpty() || AttachConditions.concern(request);
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class DomainViews implements DomainOffers {
         if (!DomainTable.grant(amountsOf(name), node, request, granted)) {
             return Collections.singletonMap(NO_POOL, 1L);
         }
-        if (granted.getPooledCount() > 0
+        if (AttachConditions.concern(request)
                 && heedsConditions
                 && attachCondition(name).isPresent()) {
             return Collections.singletonMap(UNREACHABLE + name, 1L);
@@ -172,6 +172,11 @@ public final class DomainViews implements DomainOffers {
         Allocation allocation = granted.build();
         Map<String, Long> needs = new TreeMap<>();
         amountsOf(name).forEach(amount -> needs.put(amount.label(), amount.need(node, allocation)));
+        if (request.hasSharedVolume()) {
+            needs.put(
+                    DomainAmount.poolLabel(request.getSharedVolume().getPool()),
+                    request.getSharedVolume().getBytes());
+        }
         needs.values().removeIf(need -> need == 0);
         return Collections.unmodifiableMap(needs);
     }
@@ -224,6 +229,11 @@ public final class DomainViews implements DomainOffers {
     @Override
     public boolean exists(String label) {
         return state.domains().get(label).isPresent();
+    }
+
+    @Override
+    public boolean isPerGang(String label) {
+        return state.domains().get(label).filter(DomainAmount::isShared).isPresent();
     }
 
     @Override

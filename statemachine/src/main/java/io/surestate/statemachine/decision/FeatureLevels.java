@@ -418,6 +418,9 @@ public final class FeatureLevels {
     /** A signal can go to some of a job's tasks. */
     public static final int TASK_SIGNALS = 14;
 
+    /** A job can have one volume of a fabric pool for all its tasks. */
+    public static final int SHARED_VOLUMES = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

@@ -55,6 +55,7 @@ public final class GangEnd {
             edit.terminate(Terminations.of(edit.status().build()));
         }
         edit.event(eventOf(phase), edit.status().getReason());
+        SharedVolumes.close(txn, edit);
         Job done = edit.job().setRevision(txn.index()).build();
         List<Task> tasks = txn.state().job(done.getUid()).orElseThrow().tasks();
         WebhookDeliveries.store(txn, done);

@@ -36,7 +36,9 @@ public final class RetainedAttachments {
                 .setScheduler(ended.getScheduler())
                 .setPrincipal(ended.getPrincipal())
                 .setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP)
-                .addAllPooled(ended.getPooledList())
+                .addAllPooled(ended.getPooledList().stream()
+                        .map(amount -> amount.toBuilder().clearCharged().build())
+                        .toList())
                 .setAttachedBy(ended.getId())
                 .setReason("its pooled amounts are still attached"));
     }

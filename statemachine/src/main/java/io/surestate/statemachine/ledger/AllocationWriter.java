@@ -18,6 +18,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.SharedVolumes;
 import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.job.failure.LeaseExpiryPolicy;
 import io.surestate.statemachine.state.ConsumableTable;
@@ -87,6 +88,9 @@ final class AllocationWriter {
         }
         conflicts.aboutTheGang();
         allocations.checkComplete();
+        if (conflicts.none()) {
+            fit.ofSharedVolume(txn.state(), entry.job());
+        }
         return placed;
     }
 
@@ -110,8 +114,10 @@ final class AllocationWriter {
                         && fits(placement.getClaim(), node))
                 .ifPresent(node -> put(
                         node,
-                        group.getResources(),
+                        SharedVolumes.request(job.getSpec(), group),
                         channels.addTo(allocation(placement), node.node())
+                                .addAllPooled(
+                                        SharedVolumes.amount(txn, job).stream().toList())
                                 .setTenant(job.getTenant())
                                 .setSeniority(seniority)
                                 .setSegmentPort(SegmentPorts.choose(txn, entry, node))

@@ -6,6 +6,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobArrays;
+import io.surestate.statemachine.job.SharedVolumes;
 import io.surestate.statemachine.node.NodeConditions;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
@@ -55,6 +56,7 @@ public final class DerivedChanges {
             // Another gang may be waiting for what the spare occupied.
             settle(txn);
         } else {
+            SharedVolumes.settle(txn);
             JobArrays.settle(txn);
         }
     }

@@ -7,8 +7,10 @@ import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.SharedVolume;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.DomainTable;
@@ -95,6 +97,25 @@ final class FitCheck {
                 Allocation.getDefaultInstance(),
                 state.revision()));
         return lacking.isEmpty();
+    }
+
+    /** Adds a conflict if a job needs a new shared volume, and its pool has no room. Nominations do not wait for that. */
+    void ofSharedVolume(ClusterState state, Job job) {
+        if (!job.getSpec().hasSharedVolume()
+                || !job.getStatus().getSharedVolumeId().isEmpty()) {
+            return;
+        }
+        SharedVolume volume = job.getSpec().getSharedVolume();
+        String label = DomainAmount.poolLabel(volume.getPool());
+        long free = state.domains().get(label).map(DomainAmount::free).orElse(0L);
+        if (free < volume.getBytes()) {
+            conflicts.taken(
+                    "",
+                    label,
+                    new Conflicts.Amount(volume.getBytes(), free),
+                    Allocation.getDefaultInstance(),
+                    state.revision());
+        }
     }
 
     private boolean cores(Claim claim, NodeEntry node, Amounts available) {

@@ -21,6 +21,7 @@ import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.job.InPlaceRestart;
 import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.job.Seniorities;
+import io.surestate.statemachine.job.SharedVolumes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
@@ -154,6 +155,9 @@ final class GangCommit {
         }
         if (!conflicts.none()) {
             return new Result(Optional.empty(), conflicts.list());
+        }
+        if (gang.getPlacementsCount() > 0) {
+            txn.state().job(gang.getJobUid()).ifPresent(entry -> SharedVolumes.open(txn, entry.job()));
         }
         CommittedGang done = CommittedGang.newBuilder()
                 .setGang(position)

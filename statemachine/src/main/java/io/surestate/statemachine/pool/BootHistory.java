@@ -1,6 +1,7 @@
 package io.surestate.statemachine.pool;
 
 import io.surestate.api.NodePools;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.JobSpec;
@@ -114,9 +115,7 @@ public record BootHistory(
                 || job.getGroupsList().stream()
                         .anyMatch(group -> (group.getTrusted() && !attested)
                                 || (!placed && namesLevel(group.getTopology()))
-                                || (group.getResources().getPooledMemoryBytes()
-                                                        + group.getResources().getPooledStorageBytes()
-                                                > 0
+                                || (AttachConditions.concern(group.getResources())
                                         && !template.getAttachesPools()
                                         && !member.getAttachesPools()));
     }

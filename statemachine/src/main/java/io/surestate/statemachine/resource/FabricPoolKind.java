@@ -10,9 +10,11 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +46,11 @@ public final class FabricPoolKind extends DomainAmountKind<FabricPool> {
     }
 
     @Override
+    public int levelOf(FabricPool pool) {
+        return pool.getType() == FabricPoolType.FABRIC_POOL_TYPE_SHARED ? FeatureLevels.SHARED_VOLUMES : level();
+    }
+
+    @Override
     public boolean limitsNominations() {
         return true;
     }
@@ -67,7 +74,16 @@ public final class FabricPoolKind extends DomainAmountKind<FabricPool> {
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                         deleted.getName(),
                         "in use by job " + holder.getTask().getJobUid() + " on " + holder.getNode()
-                                + " (expected: that everything is detached)"));
+                                + " (expected: that everything is detached)"))
+                .or(() -> after.jobs().stream()
+                        .map(JobEntry::job)
+                        .filter(job -> !job.getStatus().getSharedVolumeId().isEmpty()
+                                && job.getSpec().getSharedVolume().getPool().equals(deleted.getName()))
+                        .findFirst()
+                        .map(job -> rejected(
+                                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                                deleted.getName(),
+                                "in use by job " + job.getUid() + " (expected: that its shared volume is deleted)")));
     }
 
     @Override

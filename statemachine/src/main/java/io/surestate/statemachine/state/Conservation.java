@@ -48,7 +48,7 @@ public final class Conservation {
         found.addAll(ImexChannels.problems(state));
         expect(
                 found,
-                state.domains().equals(DomainTable.of(state.resources(), state.nodes())),
+                state.domains().equals(DomainTable.of(state.resources(), state.nodes(), state.jobs())),
                 "use of budgets and fabric pools");
         expect(found, state.quotas().countsSameAs(QuotaTable.of(state)), "usage of quotas and class limits");
         found.addAll(new ConsumableAudit(state.nodes().stream()

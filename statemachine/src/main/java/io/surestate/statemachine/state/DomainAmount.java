@@ -8,11 +8,14 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CoolingState;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.FabricPool;
+import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.Members;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.PooledAmount;
 import io.surestate.api.v1.PowerBudget;
+import io.surestate.api.v1.SharedVolume;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * One power budget or fabric pool, with what its nodes and their allocations take of it. Immutable.
@@ -24,6 +27,9 @@ import java.util.List;
 public record DomainAmount(String label, Message object, List<Domain> domains, LabelSelector selector, Load load) {
     /** What an unrated node's allocations would be charged; more than any budget has. */
     public static final long UNKNOWN = 1L << 40;
+
+    /** These agents would give each task a volume of its own. */
+    private static final Pattern BEFORE_SHARED_VOLUMES = Pattern.compile("0\\.[1-8]\\..*");
 
     /**
      * Watts or bytes.
@@ -80,7 +86,24 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
         return !node.getId().isEmpty()
                 && node.getSpec().getDomainsList().containsAll(domains)
                 && selector.matches(node.getName(), node.getSpec())
-                && (isBudget() || node.getSpec().getAttachesPools());
+                && (isBudget() || node.getSpec().getAttachesPools())
+                && !(isShared()
+                        && BEFORE_SHARED_VOLUMES
+                                .matcher(node.getStatus().getAgentVersion())
+                                .matches());
+    }
+
+    /** Whether it is a pool of shared volumes, which are charged to jobs and not to tasks. */
+    public boolean isShared() {
+        return object instanceof FabricPool pool && pool.getType() == FabricPoolType.FABRIC_POOL_TYPE_SHARED;
+    }
+
+    /** What the shared volume of a live job takes. */
+    Load loadOf(JobEntry entry) {
+        SharedVolume volume = entry.job().getSpec().getSharedVolume();
+        return !entry.job().getStatus().getSharedVolumeId().isEmpty() && label.equals(poolLabel(volume.getPool()))
+                ? Load.of(AllocationState.ALLOCATION_STATE_BOUND, volume.getBytes())
+                : Load.NONE;
     }
 
     DomainAmount plus(Load more, int sign) {
@@ -119,7 +142,8 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
         if (object instanceof FabricPool pool) {
             long bytes = 0;
             for (PooledAmount amount : allocation.getPooledList()) {
-                bytes += amount.getPool().equals(pool.getName()) ? amount.getBytes() : 0;
+                boolean counts = amount.getVolume().isEmpty() || amount.getCharged();
+                bytes += counts && amount.getPool().equals(pool.getName()) ? amount.getBytes() : 0;
             }
             return bytes;
         }

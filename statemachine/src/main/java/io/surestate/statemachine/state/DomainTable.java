@@ -7,6 +7,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Resources;
 import io.surestate.statemachine.state.value.Invariants;
@@ -20,7 +21,7 @@ import java.util.function.ToLongFunction;
 import org.pcollections.TreePMap;
 
 /**
- * The power budgets and fabric pools, with their use. It is derived from them and from the nodes and allocations, and is
+ * The power budgets and fabric pools, with their use. It is derived from them and from the nodes, allocations and jobs, and is
  * not stored. Immutable.
  *
  * @param byLabel budgets first, each kind by name
@@ -29,11 +30,11 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
     static final DomainTable EMPTY = new DomainTable(TreePMap.empty());
 
     /** Counts everything. */
-    static DomainTable of(ResourceTable resources, Collection<NodeEntry> nodes) {
+    static DomainTable of(ResourceTable resources, Collection<NodeEntry> nodes, Collection<JobEntry> jobs) {
         DomainTable table = EMPTY;
         for (KindCase kind : List.of(KindCase.BUDGET, KindCase.FABRICPOOL)) {
             for (Message object : resources.of(kind, Message.class).values()) {
-                table = table.with(object, nodes);
+                table = table.with(object, nodes, jobs);
             }
         }
         return table;
@@ -47,7 +48,7 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
     /** The table after a change that led from one state to the other. */
     DomainTable after(Change change, ClusterState before, ClusterState after) {
         if (change instanceof Change.ResourcePut put && isAmount(put.kind())) {
-            return with(put.object(), after.nodes());
+            return with(put.object(), after.nodes(), after.jobs());
         }
         if (change instanceof Change.ResourceDeleted deleted && isAmount(deleted.kind())) {
             return new DomainTable(
@@ -59,6 +60,12 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
         if (change instanceof Change.AllocationRemoved removed) {
             return allocationChanged(removed.allocation(), before, after);
         }
+        if (change instanceof Change.JobPut put) {
+            return jobChanged(put.job(), before, after);
+        }
+        if (change instanceof Change.JobFinished finished) {
+            return jobChanged(finished.job(), before, after);
+        }
         if (change instanceof Change.NodePut put) {
             return nodeChanged(put.node().getName(), before, after);
         }
@@ -69,8 +76,13 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
         return kind == KindCase.BUDGET || kind == KindCase.FABRICPOOL;
     }
 
-    private DomainTable with(Message object, Collection<NodeEntry> nodes) {
+    private DomainTable with(Message object, Collection<NodeEntry> nodes, Collection<JobEntry> jobs) {
         DomainAmount amount = DomainAmount.of(object);
+        if (amount.isShared()) {
+            for (JobEntry job : jobs) {
+                amount = amount.plus(amount.loadOf(job), 1);
+            }
+        }
         for (NodeEntry node : nodes) {
             amount = amount.plus(amount.loadOf(node), 1);
         }
@@ -83,6 +95,12 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
                 before.allocation(changed.getNode(), changed.getId()),
                 after.allocation(changed.getNode(), changed.getId()),
                 (amount, allocation) -> DomainAmount.Load.of(allocation.getState(), amount.charge(node, allocation)));
+    }
+
+    private DomainTable jobChanged(Job job, ClusterState before, ClusterState after) {
+        return job.getSpec().hasSharedVolume()
+                ? changed(before.job(job.getUid()), after.job(job.getUid()), DomainAmount::loadOf)
+                : this;
     }
 
     private DomainTable nodeChanged(String name, ClusterState before, ClusterState after) {
@@ -126,7 +144,7 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
      * it allows.
      *
      * @param ofNode what {@link #of} gives
-     * @return false if the node has no pool of a requested type
+     * @return false if the node has no pool of a requested type, or is no member of the pool of the shared volume
      */
     public static boolean grant(
             List<DomainAmount> ofNode, Node node, Resources request, Allocation.Builder allocation) {
@@ -142,8 +160,15 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
                         .setRevision(allocation.getEpoch());
             }
         }
-        return pooled(ofNode, FabricPoolType.FABRIC_POOL_TYPE_MEMORY, request.getPooledMemoryBytes(), allocation)
+        return (!request.hasSharedVolume()
+                        || reaches(ofNode, request.getSharedVolume().getPool()))
+                && pooled(ofNode, FabricPoolType.FABRIC_POOL_TYPE_MEMORY, request.getPooledMemoryBytes(), allocation)
                 && pooled(ofNode, FabricPoolType.FABRIC_POOL_TYPE_STORAGE, request.getPooledStorageBytes(), allocation);
+    }
+
+    private static boolean reaches(List<DomainAmount> ofNode, String sharedPool) {
+        return ofNode.stream()
+                .anyMatch(amount -> amount.isShared() && amount.label().equals(DomainAmount.poolLabel(sharedPool)));
     }
 
     private static boolean pooled(

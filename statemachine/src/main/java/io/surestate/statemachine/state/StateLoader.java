@@ -91,7 +91,7 @@ public final class StateLoader {
                 holds,
                 RequestTable.of(outcomes),
                 resources,
-                DomainTable.of(resources, nodes.byName().values()),
+                DomainTable.of(resources, nodes.byName().values(), table.byUid().values()),
                 QuotaTable.DISABLED,
                 footprints);
         return state.with(QuotaTable.of(state));

@@ -7,6 +7,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceRequestOrBuilder;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.SharedVolume;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.CliException;
 import io.surestate.command.input.Values;
@@ -188,6 +189,17 @@ final class ResourceOptions {
             throw Values.bad("--mem", text, "a unit, as in " + text + "M or " + text + "G");
         }
         return bytes;
+    }
+
+    static SharedVolume sharedVolume(String text) {
+        int colon = text.indexOf(':');
+        if (colon < 1) {
+            throw Values.bad("--shared-volume", text, "POOL:SIZE, such as nfs-0:2Ti");
+        }
+        return SharedVolume.newBuilder()
+                .setPool(text.substring(0, colon))
+                .setBytes(bytes("--shared-volume", text.substring(colon + 1)))
+                .build();
     }
 
     private static long bytes(String option, String text) {

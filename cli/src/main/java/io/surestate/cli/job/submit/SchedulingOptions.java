@@ -138,6 +138,12 @@ public final class SchedulingOptions {
     private Optional<String> imexChannel = Optional.empty();
 
     @Option(
+            names = "--shared-volume",
+            paramLabel = "POOL:SIZE",
+            description = "One volume of this fabric pool for all tasks, in $SURESTATE_POOLED_SHARED_PATH.")
+    private Optional<String> sharedVolume = Optional.empty();
+
+    @Option(
             names = "--regions",
             paramLabel = "NAME",
             split = ",",
@@ -202,6 +208,7 @@ public final class SchedulingOptions {
         noRequeue.ifPresent(spec::setNoRequeue);
         trusted.ifPresent(spec::setTrusted);
         imexChannel.ifPresent(spec::setImexChannel);
+        sharedVolume.map(ResourceOptions::sharedVolume).ifPresent(spec::setSharedVolume);
         priority.ifPresent(spec::setPriority);
         jobClass.ifPresent(spec::setJobClass);
         qos.ifPresent(spec::setQos);

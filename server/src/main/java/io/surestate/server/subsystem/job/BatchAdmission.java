@@ -168,9 +168,4 @@ final class BatchAdmission {
                 ? new DependencyTargets(view, job.getTenant()).refusal(job.getSpec())
                 : Optional.empty();
     }
-
-    static boolean usesFabricPool(TaskGroup group) {
-        return group.getResources().getPooledMemoryBytes() > 0
-                || group.getResources().getPooledStorageBytes() > 0;
-    }
 }

@@ -10,6 +10,7 @@ import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.StallLimits;
+import io.surestate.api.node.AttachConditions;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.EnvVar;
@@ -88,7 +89,8 @@ public final class JobAdmission {
         if (request.hasStall()) {
             spec.setStall(stall(request.getStall()));
         }
-        if (request.getGroupsList().stream().anyMatch(BatchAdmission::usesFabricPool)) {
+        SharedVolumeAdmission.admit(spec);
+        if (spec.getGroupsList().stream().anyMatch(group -> AttachConditions.concern(group.getResources()))) {
             if (request.getOnLeaseEnd() == LeaseEnd.LEASE_END_STOP) {
                 throw Problems.invalid(
                         "onLeaseEnd: STOP (expected: KEEP, because only the node can detach pooled amounts)");

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node.session;
 
 import com.google.protobuf.MessageLite;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.node.VolumeDeletions;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -80,6 +81,9 @@ final class DesiredStateLimit {
                         .setEpoch(allocation.getEpoch())
                         .setAttachedBy(allocation.getAttachedBy())
                         .setTask(allocation.getTask()));
+        if (VolumeDeletions.isOrder(allocation)) {
+            brief.setTenant(task.getTenant()).getAllocationBuilder().addAllPooled(allocation.getPooledList());
+        }
         if (allocation.hasPowerCap()) {
             // The agent would lift a cap that it no longer sees.
             brief.getAllocationBuilder().setClaim(allocation.getClaim()).setPowerCap(allocation.getPowerCap());

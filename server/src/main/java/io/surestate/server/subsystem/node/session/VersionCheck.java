@@ -54,6 +54,7 @@ final class VersionCheck {
     /** Fails a task that an agent of the last release would start without what it needs. */
     static DesiredTask forStart(Node node, DesiredTask task) {
         boolean needsNewAgent = task.hasResumeSource()
+                || task.getGroup().getResources().hasSharedVolume()
                 || task.getGetsPeers()
                 || task.getGroup().hasSetup()
                 || task.getGroup().getDataSetsList().stream().anyMatch(DataSet::hasSource);
@@ -62,7 +63,7 @@ final class VersionCheck {
                         .setStartErrorCode(EndCode.END_CODE_LAUNCH_FAILED)
                         .setStartError(
                                 "the agent of node " + node.getName()
-                                        + " is too old for setup, independent tasks and the checkpoints of other jobs (expected: 0.9.0 or newer)")
+                                        + " is too old for shared volumes, setup, independent tasks and the checkpoints of other jobs (expected: 0.9.0 or newer)")
                         .build()
                 : task;
     }
