@@ -775,6 +775,8 @@ spec:
                   properties:
                     pool: {type: string}
                     size: {x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0}
+                maxChildren: {description: "The job's token may submit jobs as its owner, which end with it. This many can be live at once, an array counting as one; 0 to 1,000. It needs authentication, and is not for a child, a service or a job with `regions`. Default: 0.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
+                max_children: {description: "This is another spelling of maxChildren.", x-kubernetes-int-or-string: true, pattern: '(?i)^([-+]?[0-9.][-+0-9.eE]*)$'}
                 status: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 element: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 origin: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
@@ -783,6 +785,7 @@ spec:
                 redacted: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 detailsPurged: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 details_purged: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
+                parent: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 framework: {description: "Becomes a label, and sets the defaults of that framework.", type: string}
                 failureOutputs: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}
                 pendingReason: {description: "Surestate writes this key, and ignores it here.", x-kubernetes-preserve-unknown-fields: true}

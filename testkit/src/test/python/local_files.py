@@ -112,12 +112,27 @@ class Settings(InDirectory):
 
     def test_the_file_of_ssctl_is_enough(self):
         self.configure("# mine\nserver: a:7300, b:7300 # two\noidc:\n  ca: other\nca: 'c a'\ntokenFile: ~/t\ncert:\n")
-        urls, ca, identity = _settings.resolve(None, "", None)
+        urls, ca, identity, _ = _settings.resolve(None, "", None)
         self.assertEqual(urls, ["https://a:7302", "https://b:7302"])
         self.assertEqual(ca, str(self.root / ".config/surestate/c a"))
         self.assertEqual(identity, _settings.Identity(token_file=str(self.root / "t")))
         os.environ["SSCTL_TOKEN"] = "mine"
         self.assertEqual(_settings.resolve(None, "", None).identity, _settings.Identity("mine"))
+
+    def test_only_a_parent_prefers_its_token_to_the_file(self):
+        for name in ("own/ca.pem", "own/job-token"):
+            self.write(name, "")
+        self.write("lib/servers", "configured=a:1\npresent=b:1,[::1]:1\nformer=a:1\nhttpPort=9\n")
+        os.environ["SURESTATE_HOSTFILE"] = str(self.root / "own/hostfile")
+        os.environ.update(SURESTATE_SERVERS_FILE=str(self.root / "lib/servers"), SSCTL_SERVER="a:1")
+        of_job = _settings.resolve(None, "", None)
+        self.assertEqual(of_job.urls, ["https://b:9", "https://[::1]:9"])
+        self.assertEqual(of_job.identity, _settings.Identity(token_file=str(self.root / "own/job-token")))
+        self.assertFalse(any(_settings.resolve("https://elsewhere", "", None).identity))
+        self.configure("server: a:1\nurl: https://a:9\ntoken: mine\n")
+        self.assertEqual(_settings.resolve(None, "", None).identity.token, "mine")
+        os.environ["SURESTATE_MAX_CHILDREN"] = "1"
+        self.assertEqual(_settings.resolve(None, "", None).identity, of_job.identity)
 
     def test_another_cluster_gets_no_credentials_of_the_file(self):
         self.configure("server: a:7300,127.0.0.1:7300\ntoken: secret\n")

@@ -34,7 +34,8 @@ if TYPE_CHECKING:
 class Client:
     """Calls a cluster. A job is named by its name, its uid, or what another method returned.
 
-    What is not given comes from the variables of ssctl, and then from its config.yaml.
+    What is not given comes from the variables of ssctl, and then from its config.yaml. Inside a task it falls back
+    to the job's token, which a job with maxChildren prefers to that file.
 
     url: one or more servers; default SURESTATE_URL, separated by commas, else port 7302 of the servers of ssctl.
     token: sent only over https. A token file is read again for each request.
@@ -57,14 +58,14 @@ class Client:
         if timeout <= 0:
             raise ValueError(f"timeout: {timeout} (expected: seconds above 0)")
         given = Identity(token or "", "", str(cert or ""), str(key or "")) if cert or token is not None else None
-        urls, authority, identity = resolve(url, str(ca or ""), given)
+        urls, authority, identity, find_urls = resolve(url, str(ca or ""), given)
         try:
             tls = ssl.create_default_context(cafile=authority or None)
             if identity.cert:
                 tls.load_cert_chain(identity.cert, identity.key or None)
         except OSError as error:
             raise ValueError(f"ca, cert or key: {error} (expected: paths of PEM files; cert with its key)") from error
-        self._transport = Transport(urls, Token(identity.token, identity.token_file), tls, timeout)
+        self._transport = Transport(urls, Token(identity.token, identity.token_file), tls, timeout, find_urls)
         self._tenant = tenant
 
     @property

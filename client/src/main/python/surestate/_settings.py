@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import urlsplit
@@ -27,16 +27,22 @@ class Settings(NamedTuple):
     urls: Sequence[str]
     ca: str
     identity: Identity
+    find_urls: Callable[[], Sequence[str]] | None = None
 
 
 def resolve(url: str | Sequence[str] | None, ca: str, identity: Identity | None) -> Settings:
     """The identity comes whole from the first source that has one."""
     variable = os.environ.get
+    named = bool(url)
     url = url or variable("SURESTATE_URL", "")
     urls = _split(url) if isinstance(url, str) else url
     ca = ca or variable("SSCTL_CA", "")
     given = Identity(*(variable("SSCTL_" + name, "") for name in ("TOKEN", "TOKEN_FILE", "CERT", "KEY")))
     identity = identity or (given if any(given) else None)
+    may_be_job = not (named or identity) and bool(variable("SURESTATE_HOSTFILE"))
+    if may_be_job and variable("SURESTATE_MAX_CHILDREN"):
+        # With the account's own credentials, the jobs that a parent submits would not end with it.
+        return _of_job(urls)
     try:
         file = {} if urls and ca and identity else _read()
     except ValueError:
@@ -44,6 +50,8 @@ def resolve(url: str | Sequence[str] | None, ca: str, identity: Identity | None)
         if variable("SSCTL_CONFIG") or not urls:
             raise
         file = {}
+    if may_be_job and not (ca or file):
+        return _of_job(urls)
     own = _split(file.get("url", ""))
     servers = variable("SSCTL_SERVER") or file.get("server", "")
     urls = urls or (own if own and servers == file.get("server", "") else [])
@@ -56,6 +64,35 @@ def resolve(url: str | Sequence[str] | None, ca: str, identity: Identity | None)
     identity = identity or Identity(*(file.get(key, "") for key in ("token", "tokenFile", "cert", "key")))
     scheme = "https://" if ca or any(identity) else "http://"
     return Settings(urls or [scheme + address for address in addresses], ca, identity)
+
+
+def _of_job(urls: Sequence[str]) -> Settings:
+    """Returns what the agent has given this task. The token goes only to servers that the cluster's CA verifies."""
+    own = Path(os.environ["SURESTATE_HOSTFILE"]).parent
+    of_node = Path(os.environ.get("SURESTATE_SERVERS_FILE") or own / "servers")
+    # The node's copy of the authorities follows a rotation.
+    ca = next((str(path) for path in (of_node.parent / "ca.pem", own / "ca.pem") if os.access(path, os.R_OK)), "")
+    identity = Identity(token_file=str(own / "job-token") if ca and os.path.exists(own / "job-token") else "")
+    if urls:
+        return Settings(urls, ca, identity)
+
+    def find() -> list[str]:
+        return [("https://" if ca else "http://") + address for address in _addresses_of_node(of_node)]
+
+    return Settings(find(), ca, identity, find)
+
+
+def _addresses_of_node(path: Path) -> list[str]:
+    """Only the leader takes a job's token, and the node's file has its HTTP port. A container lacks that file."""
+    servers = _split(os.environ.get("SSCTL_SERVER", ""))
+    try:
+        lines = dict(line.partition("=")[::2] for line in path.read_text("utf-8").splitlines())
+    except OSError:
+        lines = {}
+    present = _split(lines.get("present", ""))
+    if not present or not set(servers) <= {*present, *_split(lines.get("former", ""))}:
+        return [_http_address(server) for server in servers]
+    return [f"{server.rpartition(':')[0]}:{lines.get('httpPort', 7302)}" for server in present]
 
 
 def _split(addresses: str) -> list[str]:

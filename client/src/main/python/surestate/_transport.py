@@ -7,7 +7,7 @@ import random
 import re
 import ssl
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from socket import SHUT_RDWR
@@ -30,7 +30,15 @@ _NO_VERDICT = ("INTERNAL", "UNAVAILABLE", "UNAUTHENTICATED", "PERMISSION_DENIED"
 
 
 class Transport:
-    def __init__(self, urls: Sequence[str], token: Token, tls: ssl.SSLContext, timeout: float) -> None:
+    def __init__(
+        self,
+        urls: Sequence[str],
+        token: Token,
+        tls: ssl.SSLContext,
+        timeout: float,
+        find_urls: Callable[[], Sequence[str]] | None = None,
+    ) -> None:
+        self._find_urls = find_urls
         self._servers = [urlsplit(url if "://" in url else "https://" + url) for url in urls]
         if not self._servers:
             raise ValueError("url: absent (expected: https://HOST:7302, SURESTATE_URL, or server in config.yaml)")
@@ -56,7 +64,8 @@ class Transport:
     ) -> Iterator[HTTPResponse]:
         """One attempt. Failures, also while the response is read, become SurestateError."""
         refuse_in_simulation()
-        server = self._servers[self._current]
+        servers = self._servers
+        server = servers[self._current % len(servers)]
         host, port = server.hostname or "", server.port or _PORT
         patience = min(_CONNECT_SECONDS, self.timeout)
         headers = {"Idempotency-Key": request_id} if request_id else {}
@@ -136,6 +145,8 @@ class Transport:
                 retries.after(error)
 
     def next_server(self) -> None:
+        if self._find_urls:
+            self._servers = [urlsplit(url) for url in self._find_urls()] or self._servers
         self._current = (self._current + 1) % len(self._servers)
 
 

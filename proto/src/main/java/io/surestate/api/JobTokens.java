@@ -8,12 +8,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Tokens with which a task starts commands in the other tasks of its job, as MPI launchers do. The agent signs them
+ * Tokens with which a task acts on its own job, as MPI launchers do, and on the children of that job. The agent signs them
  * with a key that only it and the leader's memory hold.
  */
 public final class JobTokens {
     public static final String PREFIX = "ssj_";
     public static final int KEY_BYTES = 32;
+
+    /** This variable is set in the tasks of a job that may submit jobs. Clients then prefer its token to the account's own credentials. */
+    public static final String CHILDREN_VARIABLE = "SURESTATE_MAX_CHILDREN";
+
     private static final String HMAC = "HmacSHA256";
 
     private JobTokens() {}

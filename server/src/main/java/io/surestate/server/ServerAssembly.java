@@ -2,6 +2,7 @@ package io.surestate.server;
 
 import com.google.common.collect.Streams;
 import io.grpc.MethodDescriptor;
+import io.surestate.api.HostPort;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.daemon.ServiceManager;
@@ -147,7 +148,10 @@ public final class ServerAssembly implements AutoCloseable {
         ServerContext server = context(memory);
 
         AccessAssembly access = new AccessAssembly(config, tls.map(ServerTls::store), server);
-        DiscoverySubsystem discovery = new DiscoverySubsystem(server, tls.map(ServerTls::store));
+        DiscoverySubsystem discovery = new DiscoverySubsystem(
+                server,
+                tls.map(ServerTls::store),
+                HostPort.parse(config.http()).map(HostPort::port).orElse(0));
         NodeSubsystem nodes = new NodeSubsystem(
                 server, core.agents(), core.migration()::reason, access.jobTokenKeys(), discovery.agents());
         DivergenceMonitor divergence = replication.divergenceMonitor();

@@ -46,6 +46,12 @@ final class JobView {
                 .pair("Owner:", job.getPrincipal().equals(Roles.ANONYMOUS) ? "" : job.getPrincipal())
                 .row("Uid:", job.getUid())
                 .pair(
+                        "Parent:",
+                        job.hasParent()
+                                ? job.getParent().getName() + " ("
+                                        + job.getParent().getUid() + ")"
+                                : "")
+                .pair(
                         "Labels:",
                         job.getSpec().getLabelsList().stream()
                                 .map(label -> label.getKey() + "=" + label.getValue())

@@ -23,6 +23,7 @@ public final class KnownServers {
     private final Consumer<String> log;
     private final Set<Endpoints> followers = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile ServerAddresses list;
+    private volatile int httpPort;
 
     /** Reads the file. If it is missing or damaged, the configuration alone counts. */
     public KnownServers(List<String> configured, Path path, Consumer<String> log) {
@@ -83,9 +84,15 @@ public final class KnownServers {
         }
     }
 
-    void save() {
+    /** Also tells programs that use HTTP the port of the server that this host follows. */
+    void save(int port) {
+        httpPort = port;
+        save();
+    }
+
+    private void save() {
         synchronized (file) {
-            file.write(list.text());
+            file.write(list.text() + (httpPort == 0 ? "" : "httpPort=" + httpPort + "\n"));
         }
     }
 }

@@ -66,7 +66,7 @@ public final class ServerDiscovery {
             tried = members;
             complete = learn(members);
         }
-        known.save();
+        known.save(members.getHttpPort());
     }
 
     /** Returns whether this host now has an address for each member. */

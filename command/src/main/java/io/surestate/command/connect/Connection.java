@@ -1,5 +1,6 @@
 package io.surestate.command.connect;
 
+import io.surestate.api.JobTokens;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
 import io.surestate.client.ClusterClient;
@@ -190,6 +191,11 @@ public final class Connection {
                         .login();
     }
 
+    private Session sessionOf(JobIdentity job, List<Endpoint> servers, Duration limit) {
+        CredentialFiles reader = new CredentialFiles(context);
+        return session(servers, limit, reader.load(job.source(), reader.certificates(job.source())), () -> {});
+    }
+
     private Session openWith(CredentialSetting.Source options) {
         Optional<List<Endpoint>> given = new ServerSetting(files).given(server);
         List<Endpoint> servers = given.orElse(ServerSetting.DEFAULT);
@@ -197,6 +203,17 @@ public final class Connection {
         if (plaintext && !options.equals(CredentialSetting.Source.NONE)) {
             throw CliException.usage(
                     "--plaintext: given with credentials (expected: no --ca, --cert, --key or --token-file)");
+        }
+        // With the account's own credentials, the jobs that a parent submits would not end with it.
+        boolean isParent = context.environment().containsKey(JobTokens.CHILDREN_VARIABLE)
+                && !plaintext
+                && server.isEmpty()
+                && options.equals(CredentialSetting.Source.NONE)
+                && !hasExplicitIdentity();
+        Optional<JobIdentity> parent =
+                isParent ? JobIdentity.of(context.caller(), context.environment()) : Optional.empty();
+        if (parent.isPresent()) {
+            return sessionOf(parent.get(), servers, limit);
         }
         CredentialSetting.Source source = plaintext ? options : setting().resolve(options, servers);
         Optional<LoginStore.Login> oidc = oidcLogin(source.ca(), servers);
@@ -217,15 +234,13 @@ public final class Connection {
             return session(
                     login.servers(), limit, Credentials.tls(login.trusted()).withToken(login.token()), () -> {});
         }
-        Optional<CredentialSetting.Source> ofJob =
-                plaintext || !used.equals(CredentialSetting.Source.NONE) || !server.isEmpty()
-                        ? Optional.empty()
-                        : JobIdentity.of(context.caller(), context.environment())
-                                .filter(_ -> NodeServers.include(
-                                        servers, files.variable(ServerAddresses.FILE_VARIABLE), context.caller()))
-                                .map(JobIdentity::source);
+        Optional<JobIdentity> ofJob = plaintext || !used.equals(CredentialSetting.Source.NONE) || !server.isEmpty()
+                ? Optional.empty()
+                : JobIdentity.of(context.caller(), context.environment())
+                        .filter(_ -> NodeServers.include(
+                                servers, files.variable(ServerAddresses.FILE_VARIABLE), context.caller()));
         if (ofJob.isPresent()) {
-            return session(servers, limit, reader.load(ofJob.get(), reader.certificates(ofJob.get())), () -> {});
+            return sessionOf(ofJob.get(), servers, limit);
         }
         if (!used.token().isEmpty() && !hasExplicitIdentity()) {
             reader.warnIfExposed(files.file(), context.caller().status(files.file()));

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param token is empty in a cluster without authentication
  */
 public record JobIdentity(Path ca, Optional<Path> token) {
-    /** Returns nothing outside a job, in a container, and in a cluster without TLS. */
+    /** Returns nothing outside a job, in a container whose job has no {@code maxChildren}, and in a cluster without TLS. */
     public static Optional<JobIdentity> of(Caller caller, Map<String, String> environment) {
         String serversFile = environment.getOrDefault(ServerAddresses.FILE_VARIABLE, "");
         return Optional.ofNullable(environment.get("SURESTATE_HOSTFILE"))

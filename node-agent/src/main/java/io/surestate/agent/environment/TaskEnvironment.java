@@ -2,6 +2,7 @@ package io.surestate.agent.environment;
 
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.JobTokens;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
@@ -56,6 +57,10 @@ public final class TaskEnvironment {
         env.put("SURESTATE_COUNT", Integer.toString(task.getGroup().getCount()));
         if (task.hasElement()) {
             env.put("SURESTATE_ARRAY_INDEX", Integer.toString(task.getElement().getIndex()));
+        }
+        if (task.getMaxChildren() > 0) {
+            env.put(JobTokens.CHILDREN_VARIABLE, Integer.toString(task.getMaxChildren()));
+            env.put("SURESTATE_UPLOAD", task.getGroup().getUpload());
         }
         env.put("SURESTATE_CHECKPOINT", "");
         checkpoints.ifPresent(directory -> {

@@ -79,7 +79,8 @@ final class Sandbox {
         }
         if (task.hasGang()) {
             hostFiles.write(task.getGang());
-            if (policy.credentials().isPresent() && !hasImage()) {
+            // The token also opens the job's tasks that have no image, so a container gets it only on request.
+            if (policy.credentials().isPresent() && (!hasImage() || task.getMaxChildren() > 0)) {
                 policy.credentials().get().write(task, hostFiles.directory(), account);
             }
         }

@@ -118,6 +118,9 @@ public interface JobLimits {
 
     int DEPENDENCIES_MAX = 256;
 
+    /** This bounds the live children of one job. One command cancels them all. */
+    int CHILDREN_MAX = 1_000;
+
     int ANNOTATION_CHARS_MAX = 16_384;
 
     int SELECTOR_CONDITIONS_MAX = 32;

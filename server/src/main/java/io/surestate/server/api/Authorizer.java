@@ -24,7 +24,27 @@ public final class Authorizer {
     private static final Set<String> REGION_CALLS =
             Set.of("GetJob", "ExplainJob", "ReadOutput", "FetchFiles", "UpdateJob", "RequeueJob", "SignalJob");
 
+    /** The token of every job may call these. */
+    private static final Set<String> JOB_CALLS =
+            Set.of("Exec", "GetJob", "GetStatus", "ListJobEvents", "RequeueJob", "ResizeJob");
+
+    /** The token of a job with {@code maxChildren} may also call these. */
+    private static final Set<String> PARENT_CALLS = Set.of(
+            "CancelJob",
+            "CancelJobs",
+            "FetchFiles",
+            "ListJobs",
+            "ParseJob",
+            "PutUploadPart",
+            "ReadOutput",
+            "SubmitJob");
+
     private Authorizer() {}
+
+    /** Returns whether the caller has the token of a job, whose uid is then its credential's id. */
+    public static boolean isJob(Identity caller) {
+        return caller.getMethod() == AuthMethod.AUTH_METHOD_JOB;
+    }
 
     /** The peer region that is calling; empty if the caller is none. */
     public static String region() {
@@ -34,11 +54,13 @@ public final class Authorizer {
 
     /** Checked for every call before its service sees it. */
     public static void requireRole(Identity caller, Permission permission, String action) {
-        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
-                && permission != Permission.EXEC
-                && permission != Permission.REQUEUE
-                && !action.equals("GetJob")) {
-            throw denied(action + ": called with a job token (expected: only Exec, GetJob and RequeueJob in its job)");
+        if (isJob(caller) && !JOB_CALLS.contains(action)) {
+            if (!PARENT_CALLS.contains(action)) {
+                throw denied(action + ": called with a job token (expected: the credentials of a person)");
+            }
+            if (!caller.getSubmitsChildren()) {
+                throw denied(action + ": called with a job token (expected: that of a job with maxChildren)");
+            }
         }
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
             if (permission != Permission.REGION && !REGION_CALLS.contains(action)) {
@@ -177,9 +199,8 @@ public final class Authorizer {
     /** An exec session runs under the account of the job's owner, so other users of the tenant may not open one. */
     public static void requireOwner(Job job) {
         Identity caller = Callers.current();
-        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
-                && !caller.getCredentialId().equals(job.getUid())) {
-            throw denied("job: " + job.getName() + " (expected: the job of the token)");
+        if (!new Visibility(caller).reaches(job)) {
+            throw beyondToken(job.getName());
         }
         boolean ofCallingRegion = JobGates.isSentBy(job, region());
         if (caller.getRole() != Role.ROLE_ADMIN
@@ -192,6 +213,7 @@ public final class Authorizer {
     /** As {@link #requireOwner}, for a command that is to run in the job. */
     public static void requireExec(Job job) {
         requireOwner(job);
+        requireJobOfToken(job.getUid());
         Identity caller = Callers.current();
         // The agent may have mapped the principal of such a job to another account, even to root.
         if (isLogin(caller) && !job.hasLogin()) {
@@ -231,11 +253,15 @@ public final class Authorizer {
                 + Callers.current().getPrincipal() + ")");
     }
 
-    /** A job token acts on its own job only, named by its uid. */
+    /** Refuses a job token alike for the jobs of others and for those that do not exist. */
+    public static Refused beyondToken(String id) {
+        return denied(Names.message("job", id, "the job of the token, or one of its children"));
+    }
+
+    /** A job token enters and requeues its own job only, named by its uid. */
     public static void requireJobOfToken(String uid) {
         Identity caller = Callers.current();
-        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
-                && !caller.getCredentialId().equals(uid)) {
+        if (isJob(caller) && !caller.getCredentialId().equals(uid)) {
             throw denied(Names.message("job", uid, "the uid of the job of the token"));
         }
     }

@@ -66,7 +66,14 @@ public record Visibility(Identity caller) {
     }
 
     public boolean shows(Job job) {
-        return showsJob(job.getTenant(), job.getPrincipal());
+        return showsJob(job.getTenant(), job.getPrincipal()) && reaches(job);
+    }
+
+    /** Returns false if the caller has the token of a job, and this is neither that job nor a child of it. */
+    public boolean reaches(Job job) {
+        return !Authorizer.isJob(caller)
+                || caller.getCredentialId().equals(job.getUid())
+                || caller.getCredentialId().equals(job.getParent().getUid());
     }
 
     /** People keep their jobs in a tenant that they have left. */

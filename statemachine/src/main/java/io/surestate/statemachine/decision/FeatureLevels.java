@@ -403,6 +403,9 @@ public final class FeatureLevels {
     /** Only its claimant or an admin withdraws a turn, or releases its hold with a plan. The end of its job releases the hold too. */
     public static final int OWNED_TURNS = 14;
 
+    /** A job can have children, which end with it. */
+    public static final int CHILD_JOBS = 14;
+
     /** A node has a closure for each owner, and a maintenance keeps a record of each node's hook. */
     public static final int CLOSURES = 14;
 

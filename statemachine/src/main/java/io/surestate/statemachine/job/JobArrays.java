@@ -101,6 +101,7 @@ public final class JobArrays {
             spec.getDependenciesBuilder().setKeepPending(true);
         }
         Job.Builder element = array.hasLogin() ? Job.newBuilder().setLogin(array.getLogin()) : Job.newBuilder();
+        ChildJobs.inherit(array, element);
         if (array.getStatus().hasStated()) {
             element.getStatusBuilder().setStated(array.getStatus().getStated());
         }

@@ -29,9 +29,9 @@ public final class SubmitJobHandler {
     }
 
     public static Optional<Outcome> refusal(StateTransaction txn, Job job) {
-        Optional<Outcome> shape = shapeProblem(job);
-        if (shape.isPresent()) {
-            return shape;
+        Optional<Outcome> problem = shapeProblem(job).or(() -> ChildJobs.refusal(txn, job));
+        if (problem.isPresent()) {
+            return problem;
         }
         if (txn.state().liveJob(job.getTenant(), job.getName()).isPresent()) {
             return Optional.of(Outcomes.rejected(
@@ -143,6 +143,9 @@ public final class SubmitJobHandler {
         }
         if (request.hasLogin() && txn.hasLevel(FeatureLevels.MEMBERS)) {
             edit.job().setLogin(request.getLogin());
+        }
+        if (txn.hasLevel(FeatureLevels.CHILD_JOBS)) {
+            ChildJobs.inherit(request, edit.job());
         }
         if (request.getStatus().getSizeUnchecked() && txn.hasLevel(FeatureLevels.LATE_SIZE_CHECKS)) {
             edit.status().setSizeUnchecked(true);

@@ -2,11 +2,14 @@ package io.surestate.statemachine.ledger;
 
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.HoldState;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.ChildJobs;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.SharedVolumes;
+import io.surestate.statemachine.job.change.CancelJobHandler;
 import io.surestate.statemachine.node.NodeConditions;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
@@ -16,10 +19,11 @@ import io.surestate.statemachine.state.ImexChannels;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.value.AllocationStates;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Applies the changes derived from a command, in the same transaction: node conditions, nominations and the counts of arrays. */
+/** Applies the changes derived from a command, in the same transaction: node conditions, nominations, the end of children and the counts of arrays. */
 public final class DerivedChanges {
     private DerivedChanges() {}
 
@@ -52,13 +56,22 @@ public final class DerivedChanges {
         }
         int before = txn.changes().size();
         Nominations.settle(txn, freed);
-        if (txn.hasLevel(FeatureLevels.RESTART_IN_PLACE) && releasedSpare(txn, before)) {
-            // Another gang may be waiting for what the spare occupied.
+        if (cancelOrphans(txn) || (txn.hasLevel(FeatureLevels.RESTART_IN_PLACE) && releasedSpare(txn, before))) {
+            // Another gang may be waiting for what the children or the spare occupied.
             settle(txn);
         } else {
             SharedVolumes.settle(txn);
             JobArrays.settle(txn);
         }
+    }
+
+    /** Returns whether there were any. */
+    private static boolean cancelOrphans(StateTransaction txn) {
+        List<Job> orphans = ChildJobs.orphans(txn);
+        orphans.forEach(job -> new CancelJobHandler()
+                .stopUnlessEnding(
+                        txn, job.getUid(), "its parent " + job.getParent().getName() + " has ended"));
+        return !orphans.isEmpty();
     }
 
     /** A nomination may have waited for an object that is gone, or that no longer covers its node. */

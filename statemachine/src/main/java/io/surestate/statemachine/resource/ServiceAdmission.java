@@ -65,6 +65,7 @@ final class ServiceAdmission {
         unsupported("noRequeue", template.getNoRequeue(), "a service replaces its replicas");
         unsupported("array", template.hasArray(), "replicas sets the number of copies");
         unsupported("dependencies", template.hasDependencies(), "a replica starts whenever it is needed");
+        unsupported("maxChildren", template.getMaxChildren() != 0, "only a job has children");
         unsupported("held", template.getHeld(), "scale to 0 replicas instead");
         unsupported("notBefore", template.getNotBeforeMillis() != 0, "a replica starts whenever it is needed");
         unsupported("deadline", template.getDeadlineMillis() != 0, "a service runs until it is deleted");

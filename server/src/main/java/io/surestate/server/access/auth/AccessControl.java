@@ -18,6 +18,7 @@ import io.surestate.server.access.privacy.RedactingCall;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.FormerMembers;
+import io.surestate.server.api.OwnerCredentials;
 import io.surestate.server.api.Permission;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Visibility;
@@ -178,6 +179,10 @@ public final class AccessControl implements ServerInterceptor {
         Authorizer.requireRole(caller, permission, action);
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB && action.equals("Exec")) {
             return jobExecs.admit(caller.getCredentialId());
+        }
+        if (Authorizer.isJob(caller) && (action.equals("SubmitJob") || action.equals("PutUploadPart"))) {
+            ClusterState now = state.get();
+            now.job(caller.getCredentialId()).ifPresent(parent -> OwnerCredentials.require(now, parent.job()));
         }
         if (action.equals("AttachExec")) {
             // This is the agent's side of an Exec that has been admitted already.

@@ -51,7 +51,7 @@ public final class JobTokenKeys {
         return hello.toBuilder().clearJobTokenKey().build();
     }
 
-    /** A token is valid while its job has a task on the node that signed it. */
+    /** A token is valid while its job has a task on the node that signed it. It has the role of a member, whatever its owner has. */
     Identity identify(String token) {
         if (!leader.leading()) {
             throw leader.notLeader();
@@ -80,7 +80,8 @@ public final class JobTokenKeys {
         }
         return Identity.newBuilder()
                 .setPrincipal(owner.getPrincipal())
-                .setRole(Role.ROLE_USER)
+                .setRole(Role.ROLE_MEMBER)
+                .setSubmitsChildren(owner.getSpec().getMaxChildren() > 0)
                 .setTenant(owner.getTenant())
                 .setMethod(AuthMethod.AUTH_METHOD_JOB)
                 .setCredentialId(owner.getUid())

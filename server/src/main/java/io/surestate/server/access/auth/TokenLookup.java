@@ -10,6 +10,7 @@ import io.surestate.api.v1.JobVisibility;
 import io.surestate.api.v1.Token;
 import io.surestate.server.access.login.LoginIdentities;
 import io.surestate.server.api.FormerMembers;
+import io.surestate.server.api.OwnerCredentials;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -93,11 +94,6 @@ final class TokenLookup {
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
             return RegionTokens.isRevoked(state.get(), caller);
         }
-        // A stored token, which always expires, loses its row only after it was revoked.
-        boolean stored = caller.getMethod() == AuthMethod.AUTH_METHOD_TOKEN && caller.getExpiresMillis() != 0;
-        return state.get()
-                .token(caller.getCredentialId())
-                .map(Token::getRevoked)
-                .orElse(stored);
+        return OwnerCredentials.isRevoked(state.get(), caller.getCredentialId(), OwnerCredentials.isStored(caller));
     }
 }

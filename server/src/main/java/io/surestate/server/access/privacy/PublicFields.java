@@ -29,7 +29,8 @@ final class PublicFields {
 
     /** The messages in a status can quote a command or its output. */
     static Job of(Job job) {
-        Job.Builder shown = job.toBuilder().setRedacted(true).clearLogin().setSpec(of(job.getSpec()));
+        Job.Builder shown =
+                job.toBuilder().setRedacted(true).clearLogin().clearCredential().setSpec(of(job.getSpec()));
         shown.getStatusBuilder().clearReason().clearImages().clearFailedNodes().clearCheckpointDir();
         if (job.getStatus().hasStall()) {
             shown.getStatusBuilder().getStallBuilder().clearDiagnosis().clearSuspects();

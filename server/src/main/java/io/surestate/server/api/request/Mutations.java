@@ -8,6 +8,7 @@ import io.surestate.api.Checksums;
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.Role;
@@ -15,6 +16,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
+import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.LevelGuard;
@@ -278,8 +280,11 @@ public final class Mutations {
                 .build();
     }
 
+    /** Each job has request ids of its own, so that it never gets the outcome of its owner's request or of another job's. */
     public static RequestKey key(String tenant, String requestId) {
-        return new Caller(tenant, Callers.current().getPrincipal()).request(requestId);
+        Identity caller = Callers.current();
+        return new Caller(tenant, caller.getPrincipal())
+                .request(Authorizer.isJob(caller) ? caller.getCredentialId() + "/" + requestId : requestId);
     }
 
     private static CommandOutcome accepted(CommandOutcome done) {

@@ -28,17 +28,18 @@ public final class DiscoverySubsystem implements Subsystem {
     private final ConnectedAgents agents;
     private final DiscoveryService service;
 
-    public DiscoverySubsystem(ServerContext server, Optional<TlsStore> tls) {
+    public DiscoverySubsystem(ServerContext server, Optional<TlsStore> tls, int httpPort) {
         this.server = server;
         this.tls = tls;
-        Supplier<ClusterMembers> members =
-                Suppliers.memoizeWithExpiration(() -> members(server), Duration.ofMillis(MEMBERS_REUSE_MILLIS));
+        Supplier<ClusterMembers> members = Suppliers.memoizeWithExpiration(
+                () -> members(server, httpPort), Duration.ofMillis(MEMBERS_REUSE_MILLIS));
         agents = new ConnectedAgents(members);
         service = new DiscoveryService(server, members, agents);
     }
 
-    private static ClusterMembers members(ServerContext server) {
-        ClusterMembers.Builder members = ClusterMembers.newBuilder().setClusterId(server.clusterId());
+    private static ClusterMembers members(ServerContext server, int httpPort) {
+        ClusterMembers.Builder members =
+                ClusterMembers.newBuilder().setClusterId(server.clusterId()).setHttpPort(httpPort);
         server.log()
                 .voters()
                 .forEach(

@@ -216,6 +216,7 @@ public record CheckpointAdmission(StateView view, String tenant, String principa
                 .preferringOwn(job.getName(), Visibility.current())
                 .job()
                 .filter(earlier -> earlier.getPrincipal().equals(principal)
+                        && Visibility.current().reaches(earlier)
                         && earlier.getStatus().hasCheckpoint()
                         && earlier.getStatus().getFinishedMillis() != 0
                         && earlier.getStatus().getPhase() != JobPhase.JOB_PHASE_SUCCEEDED)

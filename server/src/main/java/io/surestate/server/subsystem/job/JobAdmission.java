@@ -67,6 +67,7 @@ public final class JobAdmission {
                 "priority", request.getPriority(), -JobLimits.PRIORITY_ABSOLUTE_MAX, JobLimits.PRIORITY_ABSOLUTE_MAX);
         TopologyAdmission.checkOfJob("topology", request.getTopology());
         ports(request.getPortsList());
+        Problems.range("maxChildren", request.getMaxChildren(), 0, JobLimits.CHILDREN_MAX);
         Problems.length("class", request.getJobClass(), ApiLimits.REASON_CHARS_MAX);
         Problems.length("qos", request.getQos(), ApiLimits.NAME_CHARS_MAX);
         String scheduler = request.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : request.getScheduler();

@@ -66,13 +66,16 @@ record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions subm
                 request,
                 view -> JobTarget.dependenciesAreLive(view, job)
                         && !StagingAdmission.hasInputs(job)
+                        && !Authorizer.isJob(Callers.current())
                         && !job.getSpec().hasCheckpoint()
                         && !CheckpointSources.areNamedBy(job.getSpec()),
                 view -> submission(
                         view,
                         request,
                         tenant,
-                        review.refusal().isPresent() ? job : attached(view, request, completed(view, job)),
+                        review.refusal().isPresent()
+                                ? job
+                                : attached(view, request, completed(view, ChildAdmission.admit(view, job))),
                         review));
     }
 

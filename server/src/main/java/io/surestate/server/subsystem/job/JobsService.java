@@ -324,7 +324,6 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     @Override
     public void getJob(GetJobRequest request, StreamObserver<GetJobResponse> caller) {
         Replies.read(caller, () -> {
-            Authorizer.requireJobOfToken(request.getJob());
             JobScope scope = JobScope.toRead(request.getTenant());
             return reads.view(request.getRead()).thenCompose(Callers.bound(view -> {
                 JobLookup.Found found = JobLookup.find(view, scope, request.getJob());

@@ -28,7 +28,8 @@ public record JobTerm(Field field, String value) implements Comparable<JobTerm> 
         SLURM_NAME(5),
         ARRAY(6),
         RETRIED(7),
-        NODE(8);
+        NODE(8),
+        PARENT(9);
 
         private final int code;
 
@@ -59,6 +60,8 @@ public record JobTerm(Field field, String value) implements Comparable<JobTerm> 
         terms.add(new JobTerm(Field.SLURM_NAME, JobFilters.slurmName(job)));
         terms.add(new JobTerm(Field.QOS, job.getSpec().getQos()));
         terms.add(new JobTerm(Field.ARRAY, job.getElement().getArrayUid()));
+        terms.add(new JobTerm(
+                Field.PARENT, job.hasElement() ? "" : job.getParent().getUid()));
         JobFilters.partitions(job).forEach(name -> terms.add(new JobTerm(Field.PARTITION, name)));
         if (JobGates.hasRestarted(job)) {
             terms.add(RETRIED);
@@ -70,7 +73,7 @@ public record JobTerm(Field field, String value) implements Comparable<JobTerm> 
     /** Returns false for the value of a field that a job does not use, which therefore costs nothing. */
     public boolean isIndexed() {
         return switch (field) {
-            case QOS, ARRAY, NODE -> !value.isEmpty();
+            case QOS, ARRAY, NODE, PARENT -> !value.isEmpty();
             case PARTITION -> !value.equals(JobFilters.ANY_PARTITION);
             default -> true;
         };

@@ -74,6 +74,9 @@ public record JobScope(String tenant, boolean anyTenant, String origin, Visibili
     public Job require(StateView view, String id) {
         return find(view, ElementRange.parse(id).map(ElementRange::array).orElse(id))
                 .orElseThrow(() -> ambiguity(view, id)
+                        .or(() -> Authorizer.isJob(visibility.caller())
+                                ? Optional.of(Authorizer.beyondToken(id))
+                                : Optional.empty())
                         .orElseGet(() -> Refused.of(
                                 ErrorCode.ERROR_CODE_NOT_FOUND,
                                 Names.message("job", id, "name, uid or number of a job of tenant " + tenant)

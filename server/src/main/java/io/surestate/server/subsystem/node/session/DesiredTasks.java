@@ -300,6 +300,7 @@ final class DesiredTasks {
         if (spec.hasTimeLimitSignal()) {
             desired.setTimeLimitSignal(spec.getTimeLimitSignal());
         }
+        desired.setMaxChildren(spec.getMaxChildren());
         slurmName(spec).ifPresent(desired::setDisplayName);
     }
 

@@ -57,13 +57,14 @@ final class VersionCheck {
                 || task.getGroup().getResources().hasSharedVolume()
                 || task.getGetsPeers()
                 || task.getGroup().hasSetup()
+                || task.getMaxChildren() > 0
                 || task.getGroup().getDataSetsList().stream().anyMatch(DataSet::hasSource);
         return needsNewAgent && AgentVersions.isLastRelease(node.getStatus().getAgentVersion())
                 ? task.toBuilder()
                         .setStartErrorCode(EndCode.END_CODE_LAUNCH_FAILED)
                         .setStartError(
                                 "the agent of node " + node.getName()
-                                        + " is too old for shared volumes, setup, independent tasks and the checkpoints of other jobs (expected: 0.9.0 or newer)")
+                                        + " is too old for shared volumes, setup, independent tasks, maxChildren and the checkpoints of other jobs (expected: 0.9.0 or newer)")
                         .build()
                 : task;
     }
