@@ -764,7 +764,7 @@ spec:
                 resumeFrom: {description: "The job starts from a copy of a committed step of an earlier job of the same owner: `JOB` for its newest, or `JOB@STEP`, by name or uid. Without a `checkpoint` of its own it gets that job's. Not with `regions`. Default: it starts from the beginning.", type: string}
                 resume_from: {description: "This is another spelling of resumeFrom.", type: string}
                 sharedVolume:
-                  description: "A volume that all its tasks read and write. It is deleted when the job ends or returns to the queue. Default: none."
+                  description: "A volume that all its tasks read and write. It is deleted when the job ends. Default: none."
                   type: object
                   properties:
                     pool: {description: "The name of a fabric pool of type SHARED. The job runs only on its members. Required.", type: string}

@@ -278,7 +278,7 @@ class Client:
                 prefix = "" if len(tasks) == 1 else f"{task['group']}-{task['index']}"
                 files += _files.extract(archive, root, prefix, overwrite)
         if not files:
-            detail = f"{path or 'files'}: not found (expected: in the tasks' own directories of {found['name']})"
+            detail = f"{path or 'files'}: not found or empty (expected: in the task directories of {found['name']})"
             raise SurestateError({"code": "NOT_FOUND", "detail": detail})
         return files
 

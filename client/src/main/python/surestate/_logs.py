@@ -51,8 +51,9 @@ class Logs:
         job = self.get()
         tasks = self._select(job)
         for task in tasks:
-            if self.attempt or _tasks.has_started(task):
-                yield from self._text(job, task, self.attempt or task["attempt"], len(tasks) > 1, False, stop)
+            attempt = self.attempt or _tasks.shown_attempt(task)
+            if self.attempt or attempt < task["attempt"] or _tasks.has_started(task):
+                yield from self._text(job, task, attempt, len(tasks) > 1, False, stop)
 
     def _follow(self, stop: Stop) -> Iterator[str]:
         """Each task has a thread, which reads one attempt and then sends its own label."""
@@ -68,7 +69,7 @@ class Logs:
                     raise ValueError(f"tasks: {len(tasks)} (expected: at most {_FOLLOWED_MAX}; give group or index)")
                 for task in tasks:
                     label = _tasks.label(task)
-                    attempt = next_attempts.setdefault(label, self.attempt or task["attempt"])
+                    attempt = next_attempts.setdefault(label, self.attempt or _tasks.shown_attempt(task))
                     if label not in readers and self.attempt in (0, attempt) and self._is_due(job, task, attempt):
                         readers[label], next_attempts[label] = Stop(), attempt + 1
                         text = self._text(job, task, attempt, len(tasks) > 1, True, readers[label])

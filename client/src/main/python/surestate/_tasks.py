@@ -13,6 +13,12 @@ def has_started(task: Task) -> bool:
     return "node" in task and task["state"] not in ("PENDING", "ALLOCATED", "STARTING")
 
 
+def shown_attempt(task: Task) -> int:
+    """Returns the newest attempt, or the failed one before it if the newest has not come beyond its backoff."""
+    waited = "failures" in task and "started" not in task and task["state"] not in ("STARTING", "FAILED")
+    return task["attempt"] - waited
+
+
 def label(task: Task) -> str:
     return f"{task['group']}/{task['index']}"
 

@@ -134,7 +134,7 @@ class NodeCommandsTest extends CommandFixture {
         cluster.jobs.clear();
         cluster.jobs.add(reply.build());
 
-        assertThat(run("job", "get", "count-up").out()).contains("a single task ended while the others ran on 3 times");
+        assertThat(run("job", "get", "count-up").out()).contains("single tasks restarted or left 3 times");
     }
 
     @Test

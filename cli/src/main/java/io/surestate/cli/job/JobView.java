@@ -224,7 +224,7 @@ final class JobView {
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves())
                 + times(", requeued ", status.getRequeues())
-                + times("; a single task ended while the others ran on ", status.getTaskRestarts());
+                + times(", single tasks restarted or left ", status.getTaskRestarts());
     }
 
     /** Empty for a count of zero. */

@@ -19,7 +19,7 @@ public record InteractiveCommand(CliContext context, Session session, Job job) {
     /**
      * Returns the command's exit code.
      *
-     * @param cancel is called if the job cannot be told of that
+     * @param cancel is called if the job cannot be notified of that
      */
     public int run(List<String> command, boolean input, boolean terminal, Runnable cancel) {
         boolean container = !job.getSpec().getGroups(0).getImage().isEmpty();

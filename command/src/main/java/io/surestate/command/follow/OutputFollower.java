@@ -2,6 +2,7 @@ package io.surestate.command.follow;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.IndexSet;
+import io.surestate.api.task.TaskAttempts;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -97,7 +98,8 @@ public final class OutputFollower {
         List<Task> tasks = withAttempt(choice, chosen).stream()
                 .filter(task -> choice.attempt() != 0
                         || choice.index() >= 0
-                        || !task.getNode().isEmpty())
+                        || !task.getNode().isEmpty()
+                        || task.getFailures() > 0)
                 .toList();
         for (Task task : tasks) {
             TaskOutput output = new TaskOutput(
@@ -233,7 +235,7 @@ public final class OutputFollower {
         OutputView shown = next.isEmpty() ? view : view.withoutTail();
         for (Task task : tasks) {
             String label = task.getGroup() + "/" + task.getIndex();
-            int attempt = next.computeIfAbsent(label, _ -> attempt(choice, task));
+            int attempt = next.computeIfAbsent(label, _ -> role == Role.SUBMITTER ? 1 : attempt(choice, task));
             boolean started = attempt == task.getAttempt()
                     && !task.getNode().isEmpty()
                     && (GroupSize.independent(group(reply, task)) ? hasStarted(task) : begun);
@@ -255,7 +257,7 @@ public final class OutputFollower {
     }
 
     private static int attempt(TaskSelector choice, Task task) {
-        return choice.attempt() == 0 ? task.getAttempt() : choice.attempt();
+        return choice.attempt() == 0 ? TaskAttempts.shown(task) : choice.attempt();
     }
 
     /** Leaves out the tasks that have not reached the chosen attempt, unless none has. */

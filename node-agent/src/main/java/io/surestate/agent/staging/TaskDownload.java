@@ -19,6 +19,7 @@ import io.surestate.client.ClusterClient;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,8 +109,14 @@ final class TaskDownload {
         if (!digest.equals(group.getUpload())) {
             throw new IOException(Names.message("digest", digest, group.getUpload()));
         }
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(archive))) {
+        try (InputStream in = new BufferedInputStream(new GZIPInputStream(Files.newInputStream(archive)))) {
+            // The reader of tar takes less than one block for an empty archive.
+            in.mark(TarConstants.DEFAULT_RCDSIZE);
+            in.skipNBytes(TarConstants.DEFAULT_RCDSIZE);
+            in.reset();
             unpack(in, directory.files());
+        } catch (EOFException tooShort) {
+            throw new IOException("it ends early (expected: a tar archive, compressed with gzip)", tooShort);
         }
         Files.delete(archive);
     }

@@ -41,6 +41,8 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
 
     private static final Pattern INIT_ERROR =
             Pattern.compile("\\(catatonit:\\d+\\): failed to exec pid1: (\\P{C}{1,200})$");
+    private static final Pattern SETUP_ERROR = Pattern.compile("the set-up command failed with exit code \\d+$");
+
     private static final int RUNTIME_CHARS_MAX = 200;
 
     /** The end code and the text of a failure. */
@@ -148,6 +150,10 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
     }
 
     private String detail(int code) {
+        Matcher setup = SETUP_ERROR.matcher(lastError());
+        if (group.hasSetup() && setup.find()) {
+            return ": " + setup.group();
+        }
         String program = program(group);
         Optional<String> missing = missingFile().filter(file -> !file.equals(program));
         if (missing.isPresent()) {

@@ -6,6 +6,7 @@ import io.surestate.api.Words;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.StoredOutput;
@@ -82,13 +83,21 @@ public final class IndependentTasks {
         next.setBackoffMillis(Backoff.millis(retry, next.getFailures(), txn.index(), job.getUid() + Tasks.label(task)));
         if (!counts || next.getCountedFailures() < attemptsMax(retry)) {
             restart(txn, task, next, kept, tail);
-        } else if (keepsMinimumWithout(txn, entry, task)) {
+        } else if (!keepsMinimumWithout(txn, entry, task)) {
+            failJob(txn, task, RetryDecision.BELOW_MINIMUM, tail);
+        } else if (!entry.hasGang()) {
+            // No gang would ever end the job, so the task stays failed.
+            JobEdit edit = new JobEdit(txn, job);
+            edit.event(
+                    JobEventKind.JOB_EVENT_KIND_LEFT,
+                    task,
+                    Tasks.cut(RetryDecision.NO_ATTEMPT_LEFT.reason(FailedAttempts.ending(task))));
+            edit.commit();
+        } else {
             JobEdit edit = new JobEdit(txn, job);
             FailedNodes.add(edit.status(), task);
             edit.commit();
             restart(txn, task, next, Optional.empty(), tail);
-        } else {
-            failJob(txn, task, RetryDecision.BELOW_MINIMUM, tail);
         }
     }
 
@@ -206,7 +215,9 @@ public final class IndependentTasks {
     }
 
     private static boolean isMember(Task task) {
-        return task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving();
+        return task.getState() != TaskState.TASK_STATE_PENDING
+                && task.getState() != TaskState.TASK_STATE_FAILED
+                && !task.getLeaving();
     }
 
     private static JobEntry entry(StateTransaction txn, Task task) {

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.node.AttachConditions;
 import io.surestate.api.node.VolumeDeletions;
 import io.surestate.api.v1.Allocation;
@@ -19,7 +20,6 @@ import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.state.value.JobState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * Keeps the shared volume of a job charged exactly once, from its first placement until an agent has deleted it. This class runs during
  * apply.
  *
- * <p>The job carries the charge until it ends or is back in the queue. An allocation that still uses the volume carries it next, as
+ * <p>The job carries the charge until it ends, also through the queue. An allocation that still uses the volume carries it next, as
  * after a forced cancel. The last carrier is an allocation without a claim, which orders a member of the pool to delete the volume.
  */
 public final class SharedVolumes {
@@ -123,7 +123,7 @@ public final class SharedVolumes {
             }
             nodeChanged |= change instanceof Change.NodePut;
         }
-        jobs.forEach(uid -> closeIfQueued(txn, uid));
+        jobs.forEach(uid -> closeIfUnused(txn, uid));
         if (nodeChanged && pools.stream().anyMatch(pool -> pool.load().releasing() > 0)) {
             allocations(txn.state()).filter(VolumeDeletions::isOrder).toList().forEach(order -> reassign(txn, order));
         }
@@ -141,16 +141,19 @@ public final class SharedVolumes {
         }
     }
 
-    /** A pending job can have allocations in a hold. */
-    private static void closeIfQueued(StateTransaction txn, String uid) {
-        txn.state().job(uid).filter(entry -> entry.state() == JobState.PENDING).ifPresent(entry -> {
-            String id = entry.job().getStatus().getSharedVolumeId();
-            if (!id.isEmpty() && holder(txn.state(), id).isEmpty()) {
-                JobEdit edit = new JobEdit(txn, entry.job());
-                close(txn, edit);
-                edit.commit();
-            }
-        });
+    /** A job that loses its nominations or its hold before its first start has no data to keep. */
+    private static void closeIfUnused(StateTransaction txn, String uid) {
+        txn.state()
+                .job(uid)
+                .filter(entry -> JobGates.hasNeverStarted(entry.job()))
+                .ifPresent(entry -> {
+                    String id = entry.job().getStatus().getSharedVolumeId();
+                    if (!id.isEmpty() && holder(txn.state(), id).isEmpty()) {
+                        JobEdit edit = new JobEdit(txn, entry.job());
+                        close(txn, edit);
+                        edit.commit();
+                    }
+                });
     }
 
     /** Moves an order from a node that cannot carry it out to one that can. A second deletion does no harm. */

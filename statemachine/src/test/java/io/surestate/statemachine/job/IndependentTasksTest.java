@@ -318,6 +318,24 @@ class IndependentTasksTest {
         assertThat(cluster.finished(uid).getStatus().getPhase()).isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, JOB_PHASE_SUCCEEDED", "2, JOB_PHASE_FAILED"})
+    void withoutAGangATaskStaysFailedAndTheMinimumMustSucceed(int failing, JobPhase end) {
+        start(spec().clearCheckpoint().removeGroups(0));
+        IntStream.range(0, 3).forEach(any -> fail(worker(0)));
+        assertThat(states()).containsExactly("FAILED 3", "RUNNING 1", "RUNNING 1");
+        assertThat(entry().wantsMore()).isFalse();
+
+        cluster.report(worker(2), TaskState.TASK_STATE_SUCCEEDED);
+        if (failing == 1) {
+            cluster.report(worker(1), TaskState.TASK_STATE_SUCCEEDED);
+        } else {
+            IntStream.range(0, 3).forEach(any -> fail(worker(1)));
+        }
+
+        assertThat(cluster.finished(uid).getStatus().getPhase()).isEqualTo(end);
+    }
+
     @Test
     void eachWorkerOfANodeHasPortsOfItsOwn() {
         cluster.run(Commands.register(

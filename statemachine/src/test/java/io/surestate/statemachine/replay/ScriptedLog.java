@@ -8,6 +8,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -49,8 +50,44 @@ record ScriptedLog(TestCluster cluster) {
                 log.breakSlice();
                 log.limitDomainWait();
             }
+            if (level >= FeatureLevels.TASK_ATTEMPTS) {
+                log.loseTrainerBesideWorker(1, true);
+                log.loseTrainerBesideWorker(2, true);
+                log.loseTrainerBesideWorker(1, false);
+            }
             return cluster.log();
         }
+    }
+
+    /** The node of the gang's leader comes back with its success, or no replacement is found. */
+    private void loseTrainerBesideWorker(int gangTasks, boolean succeeds) {
+        List.of("w0", "w1", "w2").forEach(node -> cluster.run(Commands.register(node)));
+        JobSpec.Builder spec = elastic(gangTasks, 0);
+        spec.addGroups(spec.getGroups(0).toBuilder()
+                .setName("alone")
+                .setCount(1)
+                .clearMinCount()
+                .setRestart(RestartScope.RESTART_SCOPE_TASK));
+        spec.getGroupsBuilder(0).clearMinCount().setLeader(true);
+        String uid = cluster.start("roles", spec.build()).getUid();
+        cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
+        Task leader = cluster.task(uid, 0);
+        TaskReport.Builder report = cluster.reportOf(leader).setState(TaskState.TASK_STATE_SUCCEEDED);
+        cluster.loseNode(leader.getNode());
+        if (succeeds) {
+            cluster.run(Commands.register(Commands.hello(leader.getNode()).addInventory(report)));
+            cluster.state()
+                    .job(uid)
+                    .orElseThrow()
+                    .task("worker", 1)
+                    .ifPresent(other -> cluster.report(other, TaskState.TASK_STATE_CANCELLED));
+        } else {
+            cluster.advance(JobLimits.REPLACEMENT_WAIT_MILLIS_MAX);
+            Envelope.Builder reconcile = Envelope.newBuilder();
+            reconcile.getReconcileJobsBuilder().addJobsBuilder().setJobUid(uid);
+            cluster.run(reconcile.build());
+        }
+        cancel(uid);
     }
 
     private void useOnlyTwoNewRacks() {

@@ -72,6 +72,27 @@ class IndependentTasksWireTest {
         }
     }
 
+    @Test
+    void aReaderGetsTheFailedAttemptOfATaskThatWaitsForItsBackoff() {
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        try (ProcessCluster cluster = ProcessCluster.withEmbeddedServers(layout);
+                Api api = Api.of(layout)) {
+            cluster.startAgent("n1", "0", "2Gi");
+            InProcessSsctl ssctl = new InProcessSsctl(
+                    directory, Map.of("SSCTL_SERVER", layout.endpoint(0).toString()));
+            Job.Builder job = Api.shellJob("rl", 1, "echo boom | tee file; exit 1").toBuilder();
+            job.getSpecBuilder().getGroupsBuilder(0).setRestart(RestartScope.RESTART_SCOPE_TASK);
+            job.getSpecBuilder().getRetryBuilder().setBackoffMillis(600_000);
+            api.submit(job.build());
+            await().atMost(PATIENCE)
+                    .until(() -> api.job("rl").getTasks(0).getStage().equals("backoff"));
+
+            assertThat(ssctl.succeed("logs rl")).isEqualTo("boom\n");
+            ssctl.succeed("job fetch rl file --to " + directory);
+            assertThat(directory.resolve("file")).hasContent("boom");
+        }
+    }
+
     private Job job() {
         Job.Builder job = Api.checkpointedJob("rl", 2, PROGRAM, "OUT", directory.toString()).toBuilder();
         JobSpec.Builder spec = job.getSpecBuilder().addPorts("http");

@@ -81,6 +81,7 @@ class SetupCommandTest extends SecuredJobs {
         shell("echo no >fails");
         assertThat(log(bob, "fails"))
                 .containsExactly("building", "surestate: the set-up command failed with exit code 1");
+        awaitOutput("job events fails", "exit code 1: the set-up command failed with exit code 1");
 
         awaitOutput("logs cancelled", "building");
         submitGated("works", "a");

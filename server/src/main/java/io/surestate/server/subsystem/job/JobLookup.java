@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.task.TaskAttempts;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
@@ -13,6 +14,7 @@ import io.surestate.statemachine.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -61,12 +63,13 @@ public final class JobLookup {
         return ordered;
     }
 
-    /** One task of an attempt; attempt 0 = its last. */
-    static Task task(StateView view, Found found, String group, int index, int attempt) {
-        return found.tasks().stream()
+    /** One task of an attempt; attempt 0 = its last, as {@link TaskAttempts} has it. */
+    static Task task(StateView view, Found found, String group, int index, int named) {
+        Optional<Task> last = found.tasks().stream()
                 .filter(task -> task.getGroup().equals(group) && task.getIndex() == index)
-                .filter(task -> attempt == 0 || task.getAttempt() == attempt)
-                .findFirst()
+                .findFirst();
+        int attempt = named == 0 ? last.map(TaskAttempts::shown).orElse(0) : named;
+        return last.filter(task -> task.getAttempt() == attempt)
                 .or(() -> view.history().task(found.job().getUid(), attempt, group, index))
                 .orElseThrow(() -> Refused.of(
                         ErrorCode.ERROR_CODE_NOT_FOUND,

@@ -203,16 +203,14 @@ class SharedVolumesTest {
     }
 
     @Test
-    void aReturnToTheQueueDeletesItAndTheNextAttemptGetsAnother() {
+    void itOutlivesAReturnToTheQueue() {
         String volume = submit("train", 2, _ -> {});
         cluster.run(Envelope.newBuilder()
                 .setRequeueJob(RequeueJob.newBuilder().setTenant("default").setJob("train")));
         cluster.advanceSeconds(3);
-        assertThat(cluster.phase("train")).isEqualTo("PENDING");
-        confirmDeletion(volume);
-        cluster.advanceSeconds(3);
-        assertThat(volume("train")).isNotEqualTo(volume);
-        assertRunsWith(volume("train"), 2);
+        assertThat(cluster.tasks("train")).allMatch(task -> task.getAttempt() == 2);
+        assertThat(orders()).isEmpty();
+        assertRunsWith(volume, 2);
     }
 
     @Test
