@@ -37,6 +37,7 @@ class BlockingCallsTest {
 
     /** These classes open only the agent's data directory, its cgroups, and files of the kernel that take no lock of another process. */
     private static final List<String> OWN_FILES = List.of(
+            "ExceededStorage",
             "FailureReason",
             "FakePower",
             "GpuJournal",

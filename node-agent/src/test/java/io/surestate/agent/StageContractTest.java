@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills a whole agent while a task is in each of its stages. The next agent must leave nothing of that task. The network stage changes the
  * machine's packet filter, so {@code NetworkIsolationTest} does the same for it in a network namespace. The imex
  * stage makes a file that is meant to stay, and the filesystem and readiness stages keep nothing outside the process. {@code RemoteStepsTest}
- * kills the agent under steps, {@code LocalDisksTest} beside data sets and storage, and {@code CleanGpuTest} beside a GPU that the gpumemory stage withholds.
+ * kills the agent under steps, {@code LocalDisksTest} beside data sets and storage,
+ * {@code SetupCommandTest} during a set-up, {@code IndependentTasksWireTest} beside a peers file, and {@code CleanGpuTest} beside a GPU that the gpumemory stage withholds.
  */
 @Tag("agent")
 class StageContractTest {
@@ -204,6 +205,8 @@ class StageContractTest {
                                         "log",
                                         "data",
                                         "storage",
+                                        "setup",
+                                        "peers",
                                         "network",
                                         "imex",
                                         "readiness",

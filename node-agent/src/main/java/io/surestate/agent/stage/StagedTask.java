@@ -18,6 +18,10 @@ final class StagedTask {
     private Optional<TaskReport> finalReport = Optional.empty();
 
     private Optional<StageWait> wait = Optional.empty();
+
+    /** This is the time of the boot clock at which its backoff ends. That begins anew if the agent restarts. */
+    private long startMillis = Long.MAX_VALUE;
+
     private int unreleased;
     private boolean stopped;
 
@@ -52,12 +56,18 @@ final class StagedTask {
                         .build()));
     }
 
-    /** Prepares the stages, of which the first is the backoff, in order, up to the first that is not ready. Returns what the driver is to start; empty = it waits. */
-    Optional<DesiredTask> prepare(DesiredTask task, List<TaskStage> stages) {
+    /** After its backoff, prepares the stages in order, up to the first that is not ready. Returns what the driver is to start; empty = it waits. */
+    Optional<DesiredTask> prepare(DesiredTask task, List<TaskStage> stages, long nowMillis) {
         wait = Optional.empty();
-        // A task that is bound to fail needs nothing, but must not fail faster than its backoff allows.
-        boolean fails = !task.getStartError().isEmpty();
-        for (TaskStage stage : fails ? stages.subList(0, 1) : stages) {
+        startMillis = Math.min(startMillis, nowMillis + task.getBackoffMillis());
+        if (task.getBackoffMillis() > 0 && nowMillis < startMillis) {
+            waitIn("backoff", "the end of its backoff");
+            return Optional.empty();
+        }
+        if (!task.getStartError().isEmpty()) {
+            return Optional.of(task);
+        }
+        for (TaskStage stage : stages) {
             Preparation preparation = stage.prepare(task);
             if (preparation instanceof Preparation.Waiting waiting) {
                 waitIn(stage, waiting.what());
@@ -68,9 +78,6 @@ final class StagedTask {
                         .setStartErrorCode(failed.code().orElseGet(stage::failureCode))
                         .build());
             }
-        }
-        if (fails) {
-            return Optional.of(task);
         }
         DesiredTask complete = task;
         for (TaskStage stage : stages) {
@@ -111,9 +118,13 @@ final class StagedTask {
     }
 
     private void waitIn(TaskStage stage, String what) {
+        waitIn(stage.nameWhile(what), what);
+    }
+
+    private void waitIn(String stage, String what) {
         wait = Optional.of(StageWait.newBuilder()
                 .setAllocationId(desired.getAllocation().getId())
-                .setStage(stage.nameWhile(what))
+                .setStage(stage)
                 .setMessage(TaskStates.cut(what))
                 .build());
     }

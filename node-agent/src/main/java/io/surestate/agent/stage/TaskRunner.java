@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Takes each task of a node through the stages, to the driver, and back. A task is known from its first {@link #start} until
@@ -31,10 +30,11 @@ public final class TaskRunner {
     /** By allocation id. */
     private final Map<String, StagedTask> staged = new TreeMap<>();
 
+    private long nowMillis;
+
     public TaskRunner(TaskDriver driver, List<TaskStage> stages) {
         this.driver = driver;
-        this.stages =
-                Stream.concat(Stream.of(new BackoffStage()), stages.stream()).toList();
+        this.stages = List.copyOf(stages);
     }
 
     /** Takes up the tasks of the previous agent process. Precedes all other calls; may block. */
@@ -65,7 +65,7 @@ public final class TaskRunner {
      */
     public void start(DesiredTask task, Predicate<DesiredTask> mayLaunch) {
         track(task)
-                .prepare(task, stages)
+                .prepare(task, stages, nowMillis)
                 .filter(prepared -> driver.acceptsStarts() && mayLaunch.test(prepared))
                 .ifPresent(driver::start);
     }
@@ -128,6 +128,7 @@ public final class TaskRunner {
 
     /** Updates all tasks, and releases those that have ended, at this time of the boot clock. */
     public void poll(long nowMillis) {
+        this.nowMillis = nowMillis;
         driver.poll(nowMillis);
         stages.forEach(stage -> stage.poll(nowMillis));
         List<KnownTask> launched = staged.isEmpty() ? List.of() : driver.tasks();

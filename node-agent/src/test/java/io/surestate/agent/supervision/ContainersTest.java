@@ -221,7 +221,7 @@ class ContainersTest {
             return "";
         }
         try (Stream<Path> parts = Files.list(directory)) {
-            return parts.filter(part -> part.getFileName().toString().startsWith(name))
+            return parts.filter(part -> part.getFileName().toString().startsWith(name + "."))
                     .map(part -> {
                         try {
                             return Files.readString(part);

@@ -118,7 +118,7 @@ class IsolationTest {
             return "";
         }
         try (Stream<Path> parts = Files.list(directory)) {
-            return parts.filter(part -> part.getFileName().toString().startsWith("stdout"))
+            return parts.filter(part -> part.getFileName().toString().startsWith("stdout."))
                     .map(IsolationTest::text)
                     .collect(Collectors.joining());
         }
