@@ -38,7 +38,8 @@ public final class RecordedRequests {
             "domain_wait_millis",
             "max_domains",
             "ignore_cordons",
-            "resize_time_millis");
+            "resize_time_millis",
+            "shared_volume");
 
     static final Set<String> OF_GROUP = Set.of(
             "name",
@@ -52,6 +53,7 @@ public final class RecordedRequests {
             "exclusive",
             "all_devices",
             "device_sharing",
+            "restart",
             "pools");
 
     private RecordedRequests() {}
@@ -98,6 +100,7 @@ public final class RecordedRequests {
             kept.addAllCommand(group.getCommandList().stream().limit(1).toList())
                     .getResourcesBuilder()
                     .clearAuto();
+            group.getVendorsList().forEach(vendor -> kept.addVendorsBuilder().setName(vendor.getName()));
             if (given.getTrusted()) {
                 kept.addNodeSelector(Site.ATTESTED_LABEL);
             }

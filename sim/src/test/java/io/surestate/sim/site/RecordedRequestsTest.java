@@ -26,7 +26,7 @@ class RecordedRequestsTest {
                 "groups checkpoint saves_state labels annotations time_limit_millis not_before_millis deadline_millis"
                         + " dependencies array held trusted classification job_class qos class_choices",
                 "scheduler on_lease_end movable time_limit_signal stop_grace_millis network notify regions data stall ports"
-                        + " imex_channel");
+                        + " imex_channel resume_from resume_source max_children");
     }
 
     @Test
@@ -34,9 +34,9 @@ class RecordedRequestsTest {
         assertCovered(
                 TaskGroup.getDescriptor(),
                 RecordedRequests.OF_GROUP,
-                "command env trusted sizing job_class stated_extent",
+                "command env trusted sizing job_class stated_extent vendors",
                 "working_dir image network mounts user submit_dir output error append_output image_entrypoint"
                         + " image_working_dir empty_dirs leader image_pull_secrets secrets init_containers"
-                        + " prefer_image_env upload inputs data_sets keep_first_task attached sealed withheld");
+                        + " prefer_image_env upload inputs data_sets keep_first_task attached sealed withheld setup");
     }
 }

@@ -70,6 +70,7 @@ class MemberRepliesTest {
                         "JobSpec.scheduler",
                         "JobStatus.cancelled_by",
                         "JobStatus.scheduler_reason",
+                        "JobStatus.shared_volume_id",
                         "RestartStatus.suspect_nodes",
                         "Task.allocation_id",
                         "Task.group",
