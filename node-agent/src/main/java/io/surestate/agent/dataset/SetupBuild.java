@@ -26,15 +26,6 @@ final class SetupBuild {
     /** A directory with very many files is read during at most a tenth of the time. */
     private static final long PAUSE_FACTOR = 9;
 
-    /** The result is closed to other accounts, and to its own account's later mistakes. Takes the command and the mark. */
-    private static final String SCRIPT = """
-            exec >&2
-            echo "surestate: running the set-up command, whose result this node keeps"
-            /bin/sh -ec %s || { echo "surestate: the set-up command failed with exit code $?"; exit 1; }
-            PATH=/usr/bin:/bin:$PATH
-            cd "$SURESTATE_SETUP_DIR" && chmod -R a-w . && chmod 700 . && : >%s && chmod 500 .
-            """;
-
     /** Completes when the result is there, or the task has ended without one. */
     final CompletableFuture<Void> over = new CompletableFuture<>();
 
@@ -91,9 +82,19 @@ final class SetupBuild {
         Accounts.Numbers owner = Accounts.Numbers.of(launch.workDirectory());
         Files.setAttribute(home.resolve("data"), "unix:uid", owner.uid());
         Files.setAttribute(home.resolve("data"), "unix:gid", owner.gid());
-        launch.addPrologue(SCRIPT.formatted(
-                ShellWords.quote(launch.task().getGroup().getSetup().getCommand()),
-                mark(home).getFileName()));
+        String command = launch.task().getGroup().getSetup().getCommand();
+        launch.addPrologue(script(ShellWords.quote(command), mark(home).getFileName()));
+    }
+
+    /** The result is closed to other accounts, and to its own account's later mistakes. */
+    private static String script(String command, Path mark) {
+        return """
+                exec >&2
+                echo "surestate: running the set-up command, whose result this node keeps"
+                /bin/sh -ec %s || { echo "surestate: the set-up command failed with exit code $?"; exit 1; }
+                PATH=/usr/bin:/bin:$PATH
+                cd "$SURESTATE_SETUP_DIR" && chmod -R a-w . && chmod 700 . && : >%s && chmod 500 .
+                """.formatted(command, mark);
     }
 
     /** Keeps a result that is done. Otherwise it makes room from time to time, or has the task killed if there is none. */

@@ -243,12 +243,8 @@ public final class Conservation {
         // The gang's next attempt stays open while the independent tasks of a restart in place that was given up are
         // stopping.
         boolean givenUp = entry.state() == JobState.RESTARTING && entry.runsIndependent();
-        expect(
-                found,
-                (waits && !(independent && entry.state().restartsInPlace())) || JobGates.isRemote(job)
-                        ? open
-                        : !open || alone || givenUp,
-                label);
+        boolean mustBeOpen = (waits && !(independent && entry.state().restartsInPlace())) || JobGates.isRemote(job);
+        expect(found, mustBeOpen ? open : (!open || alone || givenUp), label);
         boolean stopsAll = entry.state() != JobState.RUNNING && !entry.state().restartsInPlace();
         expect(found, !(independent && stopsAll && PLACED.contains(task.getState())), label + ", and runs on");
         expect(
