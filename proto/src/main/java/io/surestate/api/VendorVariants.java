@@ -2,12 +2,21 @@ package io.surestate.api;
 
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.VendorVariant;
+import java.util.List;
 import java.util.Optional;
 
 /** Selects what a group with {@code vendors} runs on the GPUs of one of them. Pure. */
 public final class VendorVariants {
 
     private VendorVariants() {}
+
+    /** Returns the vendors that a group accepts, without their images and commands. */
+    public static List<VendorVariant> namesOnly(TaskGroup group) {
+        return group.getVendorsList().stream()
+                .map(variant ->
+                        VendorVariant.newBuilder().setName(variant.getName()).build())
+                .toList();
+    }
 
     /** Returns whether the group may run on this vendor's GPUs. */
     public static boolean accepts(TaskGroup group, String vendor) {

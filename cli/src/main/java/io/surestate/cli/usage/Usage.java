@@ -92,10 +92,8 @@ public final class Usage extends ClusterCommand {
             return new Losses(context, session, format).show(String.join(",", keys.given()), period);
         }
         UsageTotals totals = new UsageTotals(keys.columns());
-        if (keys.needLabelsOrServices()
-                && session.status().getMeta().getFeatureLevel() < FeatureLevels.USAGE_BY_LABEL) {
-            throw CliException.refused("ILLEGAL_STATE: --by: service or label (expected: a cluster at feature level "
-                    + FeatureLevels.USAGE_BY_LABEL + ")");
+        if (keys.needLabelsOrServices()) {
+            session.requireLevel(FeatureLevels.USAGE_BY_LABEL, "--by service or label");
         }
         UsageReader reader = new UsageReader(session, period, keys, totals);
         if (leases) {

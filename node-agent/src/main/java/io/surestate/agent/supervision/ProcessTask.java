@@ -458,19 +458,15 @@ final class ProcessTask {
                     .build();
         }
         boolean killed = exit.isEmpty() || exit.get().signal() == KILL;
+        Optional<String> exceeded = eviction.or(() -> ExceededStorage.reason(desired, directory));
         exit.ifPresent(e -> report =
                 report.toBuilder().setExitCode(e.code()).setSignal(e.signal()).build());
         if (killed && Files.exists(directory.fenceMark())) {
             end(TaskState.TASK_STATE_LOST, "the node's lease expired; the task was killed");
         } else if (Files.exists(directory.stopMark())) {
             end(TaskState.TASK_STATE_CANCELLED, "stopped" + FailureReason.unwritten(record));
-        } else if (eviction.isPresent() && !exit.equals(Optional.of(new Exit(0, 0)))) {
-            fail(EndCode.END_CODE_STORAGE_EXCEEDED, eviction.get());
-        } else if (ExceededStorage.reason(desired, directory).isPresent()
-                && !exit.equals(Optional.of(new Exit(0, 0)))) {
-            fail(
-                    EndCode.END_CODE_STORAGE_EXCEEDED,
-                    ExceededStorage.reason(desired, directory).orElseThrow());
+        } else if (exceeded.isPresent() && !exit.equals(Optional.of(new Exit(0, 0)))) {
+            fail(EndCode.END_CODE_STORAGE_EXCEEDED, exceeded.get());
         } else if (exit.isEmpty()) {
             fail(EndCode.END_CODE_EXIT_UNKNOWN, "its launcher was killed; how the program ended is unknown");
         } else if (!exit.get().equals(new Exit(0, 0))) {

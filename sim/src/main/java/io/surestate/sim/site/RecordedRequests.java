@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.surestate.api.GroupSize;
 import io.surestate.api.JobClasses;
 import io.surestate.api.JobTypes;
+import io.surestate.api.VendorVariants;
 import io.surestate.api.field.DomainWaits;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Job;
@@ -38,8 +39,7 @@ public final class RecordedRequests {
             "domain_wait_millis",
             "max_domains",
             "ignore_cordons",
-            "resize_time_millis",
-            "shared_volume");
+            "resize_time_millis");
 
     static final Set<String> OF_GROUP = Set.of(
             "name",
@@ -97,10 +97,14 @@ public final class RecordedRequests {
         for (TaskGroup group : given.getGroupsList()) {
             TaskGroup.Builder kept =
                     copy(JobClasses.asStated(group.toBuilder()).build(), OF_GROUP, spec.addGroupsBuilder());
-            kept.addAllCommand(group.getCommandList().stream().limit(1).toList())
-                    .getResourcesBuilder()
-                    .clearAuto();
-            group.getVendorsList().forEach(vendor -> kept.addVendorsBuilder().setName(vendor.getName()));
+            kept.addAllCommand(group.getCommandList().stream().limit(1).toList());
+            // A replay has no fabric pools, so a job that asked for room in one would never start.
+            kept.getResourcesBuilder()
+                    .clearAuto()
+                    .clearPooledMemoryBytes()
+                    .clearPooledStorageBytes()
+                    .clearSharedVolume();
+            kept.addAllVendors(VendorVariants.namesOnly(group));
             if (given.getTrusted()) {
                 kept.addNodeSelector(Site.ATTESTED_LABEL);
             }

@@ -8,8 +8,11 @@ import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.CapacityChange;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Recurrence;
+import io.surestate.api.v1.RestartScope;
 import io.surestate.sim.Progress;
 import java.time.Instant;
 import java.util.List;
@@ -28,6 +31,39 @@ class LedgerReplayTest extends LedgerReplayFixture {
         job("lab/second", 35, 50, 60);
 
         assertStartsAsRecorded();
+    }
+
+    @Test
+    void aJobWithIndependentTasksOrPooledStorageHoldsItsNodesAsLongAsItDid() {
+        gang("lab/roles", 1, 1, 30).getSpecBuilder().getGroupsBuilder(0).setRestart(RestartScope.RESTART_SCOPE_TASK);
+        JobSpec.Builder shared = gang("lab/shared", 2, 30, 50).getSpecBuilder();
+        shared.getSharedVolumeBuilder().setPool("nfs").setBytes(1L << 30);
+        shared.getGroupsBuilder(0).getResourcesBuilder().setSharedVolume(shared.getSharedVolume());
+        job("lab/pooled", 35, 50, 60)
+                .getSpecBuilder()
+                .getGroupsBuilder(0)
+                .getResourcesBuilder()
+                .setPooledStorageBytes(1L << 30);
+
+        assertStartsAsRecorded();
+    }
+
+    @Test
+    void aJobWaitsForTheVendorThatItNames() {
+        Node.Builder amd = node("mi300", "MI300X").toBuilder();
+        amd.getSpecBuilder().getDevicesBuilderList().forEach(device -> device.setVendor("amd"));
+        Node.Builder nvidia = node("h100", "H100").toBuilder();
+        nvidia.getSpecBuilder().getDevicesBuilderList().forEach(device -> device.setVendor("nvidia"));
+        for (Job.Builder job : List.of(job("lab/first", 1, 1, 40), job("lab/second", 2, 40, 50))) {
+            job.getSpecBuilder()
+                    .getGroupsBuilder(0)
+                    .addVendorsBuilder()
+                    .setName("amd")
+                    .setImage("rocm");
+        }
+
+        assertThat(starts(new Site(List.of(amd.build(), nvidia.build()), List.of(), List.of(), true)))
+                .containsEntry("lab/second", 40);
     }
 
     @ParameterizedTest

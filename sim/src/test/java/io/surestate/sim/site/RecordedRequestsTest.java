@@ -26,7 +26,7 @@ class RecordedRequestsTest {
                 "groups checkpoint saves_state labels annotations time_limit_millis not_before_millis deadline_millis"
                         + " dependencies array held trusted classification job_class qos class_choices",
                 "scheduler on_lease_end movable time_limit_signal stop_grace_millis network notify regions data stall ports"
-                        + " imex_channel resume_from resume_source max_children");
+                        + " imex_channel resume_from resume_source max_children shared_volume");
     }
 
     @Test

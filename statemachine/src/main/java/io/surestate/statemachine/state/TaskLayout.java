@@ -4,11 +4,12 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Maps a job's tasks to list positions: groups in spec order, then by index. Immutable. */
 final class TaskLayout {
@@ -17,6 +18,10 @@ final class TaskLayout {
     private final TreeMap<String, Span> spans = new TreeMap<>();
     private final int size;
     private final BitSet independent = new BitSet();
+    /** The positions of the two kinds of tasks, if the job has independent ones. */
+    private final int[] gangPositions;
+
+    private final int[] independentPositions;
 
     /** An array has no tasks; its elements have. */
     TaskLayout(Job job) {
@@ -29,6 +34,10 @@ final class TaskLayout {
             next += group.getCount();
         }
         size = next;
+        independentPositions = independent.stream().toArray();
+        gangPositions = IntStream.range(0, hasIndependent() ? size : 0)
+                .filter(position -> !independent.get(position))
+                .toArray();
     }
 
     boolean hasIndependent() {
@@ -39,19 +48,23 @@ final class TaskLayout {
         return independent.get(position);
     }
 
-    /** Returns the independent tasks among all of the job, or those of its gang. */
+    /** Returns a view of the independent tasks among all of the job, or of its gang. */
     List<Task> select(List<Task> tasks, boolean independents) {
         if (!hasIndependent()) {
             return independents ? List.of() : tasks;
         }
-        List<Task> selected = new ArrayList<>();
-        int position = 0;
-        for (Task task : tasks) {
-            if (independent.get(position++) == independents) {
-                selected.add(task);
+        int[] positions = independents ? independentPositions : gangPositions;
+        return new AbstractList<>() {
+            @Override
+            public Task get(int index) {
+                return tasks.get(positions[index]);
             }
-        }
-        return selected;
+
+            @Override
+            public int size() {
+                return positions.length;
+            }
+        };
     }
 
     int size() {

@@ -30,6 +30,9 @@ public final class TaskRuns {
     /** These allocations belong to an attempt that has ended for their whole gang. */
     private final Set<String> ofEndedAttempt = new HashSet<>();
 
+    /** Those of them whose job has restarted as a whole, for which independent tasks must wait too. */
+    private final Set<String> ofWholeRestart = new HashSet<>();
+
     /** These allocations are of independent tasks. */
     private final Set<String> independent = new HashSet<>();
 
@@ -152,18 +155,23 @@ public final class TaskRuns {
                 .filter(one -> one.getTask().getJobUid().equals(jobUid) && TaskReports.mayRun(one))
                 .map(Allocation::getId)
                 .filter(id -> !(inPlace && independent.contains(id)))
-                .forEach(ofEndedAttempt::add);
+                .forEach(id -> {
+                    ofEndedAttempt.add(id);
+                    if (!inPlace) {
+                        ofWholeRestart.add(id);
+                    }
+                });
     }
 
     private Optional<String> besideOldAttempt(Run run) {
         TaskRef task = run.allocation().getTask();
-        if (ofEndedAttempt.contains(run.allocation().getId())
-                || independent.contains(run.allocation().getId())) {
+        Set<String> awaited = independent.contains(run.allocation().getId()) ? ofWholeRestart : ofEndedAttempt;
+        if (awaited.contains(run.allocation().getId())) {
             return Optional.empty();
         }
         return running.values().stream()
                 .filter(other -> other.allocation().getTask().getJobUid().equals(task.getJobUid()))
-                .filter(other -> ofEndedAttempt.contains(other.allocation().getId()))
+                .filter(other -> awaited.contains(other.allocation().getId()))
                 .filter(excused.negate())
                 .findFirst()
                 .map(other -> "an old attempt still runs: " + other + " while " + run);

@@ -149,7 +149,7 @@ final class ClassArchives {
     /** Until a job has run; programs that are stopped write their archives. */
     private static void runCluster(Path directory) throws IOException {
         ClusterLayout layout = ClusterLayout.of(directory, 1)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .withLongLease()
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {

@@ -117,6 +117,11 @@ public record ClusterLayout(
                 new Timing(leases.lease(), leases.margin(), leases.heartbeat(), ServerConfig.ELECTION_TIMEOUT_DEFAULT));
     }
 
+    /** With a lease that outlasts the restart of an agent on a loaded machine, for tests that lose no node. */
+    public ClusterLayout withLongLease() {
+        return with(Timing.ofLease(Duration.ofMinutes(5)));
+    }
+
     /** With other times. */
     public ClusterLayout with(Timing other) {
         return new ClusterLayout(directory, servers, http, other, snapshotEveryEntries, logSegment, security);

@@ -87,7 +87,7 @@ class ProcessClusterTest {
 
     @Test
     void anAgentThatIsKilledAndStartedAgainFindsItsTasksRunning() {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");

@@ -64,7 +64,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
     public void beforeAll(ExtensionContext context) throws IOException {
         Path made = MemoryDirectories.create("surestate");
         directory = made;
-        ClusterLayout layout = ClusterLayout.of(made, 1);
+        ClusterLayout layout = ClusterLayout.of(made, 1).withLongLease();
         ProcessCluster started = ProcessCluster.withEmbeddedServers(layout);
         cluster = started;
         api = Api.of(layout);

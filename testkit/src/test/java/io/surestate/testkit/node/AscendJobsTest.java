@@ -93,8 +93,7 @@ class AscendJobsTest {
     }
 
     private List<String> runSession(String site, String cgroups, String account) throws Exception {
-        ClusterLayout layout =
-                ClusterLayout.of(root.resolve("cluster"), 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        ClusterLayout layout = ClusterLayout.of(root.resolve("cluster"), 1).withLongLease();
         String credentials = "";
         if (site.equals("authenticated")) {
             layout = layout.secured(AuthConfig.withBootstrapToken(Tokens.generate()));

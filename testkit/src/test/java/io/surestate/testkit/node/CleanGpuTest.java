@@ -25,7 +25,7 @@ class CleanGpuTest {
 
     @Test
     void aGpuWhoseMemoryATaskHasLeftTakenGetsNoOtherUntilItIsFree() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         Path used = Files.writeString(directory.resolve("used"), "0");
         Path tools = Files.createDirectory(directory.resolve("tools"));
         UserShell.script(tools.resolve("nvidia-smi"), """

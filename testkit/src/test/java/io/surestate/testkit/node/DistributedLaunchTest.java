@@ -101,8 +101,7 @@ public class DistributedLaunchTest {
         assumeTrue(missing.isEmpty(), missing.orElse(""));
         hosts = Optional.of(TestHosts.open(2));
         directory = root.resolve("with space");
-        ClusterLayout layout = ClusterLayout.of(directory, 1, TestHosts.HERE)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        ClusterLayout layout = ClusterLayout.of(directory, 1, TestHosts.HERE).withLongLease();
         shell = new UserShell(layout);
         cluster = ProcessCluster.withEmbeddedServers(layout);
         Path gpus = StandInGpus.plugin(directory, 2);

@@ -35,7 +35,7 @@ class FabricPoolProcessTest {
                 elif [ -e %s ]; then echo target is busy; exit 1
                 else cp $volume/data %s; rm -rf $volume; fi""".formatted(pool, busy, directory));
         Files.writeString(directory.resolve("pool.yaml"), "fabricpool: {name: nvme, type: STORAGE, capacity: 10Gi}\n");
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         UserShell shell = new UserShell(layout);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {

@@ -47,9 +47,8 @@ class FullDiskTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can mount");
         SHELL.execute(List.of("-c", "mount -t tmpfs -o size=600m,nr_inodes=60k,mode=755 tmpfs $0", disk.toString()));
         // The lease outlasts a frozen agent and two restarts of the server, however slow the machine is.
-        ClusterLayout layout = ClusterLayout.of(disk, 1)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(5)))
-                .secured(new AuthConfig(null, null, null, null, null, false));
+        ClusterLayout layout =
+                ClusterLayout.of(disk, 1).withLongLease().secured(new AuthConfig(null, null, null, null, null, false));
         cluster = ProcessCluster.start(layout);
         admin = Api.of(layout);
         Files.writeString(

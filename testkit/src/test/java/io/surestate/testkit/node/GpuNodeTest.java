@@ -81,7 +81,7 @@ class GpuNodeTest {
 
     @Test
     void aGpuJobWaitsForAnRdmaPortThatWasActiveBeforeTheBoot() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         UserShell shell = new UserShell(layout);
         fabric("Completed");
         Path sysfs = directory.resolve("sys");

@@ -52,7 +52,7 @@ class SharedVolumeProcessTest {
                         until [ -e n1 -a -e n2 ]; do sleep 0.1; done; touch saw-$SURESTATE_NODE
                         until [ -e finish ]; do sleep 0.1; done
                 """);
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         UserShell shell = new UserShell(layout);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {

@@ -77,9 +77,7 @@ class StagingClusterTest {
         receiver.start();
         hook = "http://127.0.0.1:" + receiver.getAddress().getPort() + "/hooks";
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-        layout = ClusterLayout.of(root, 3)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)))
-                .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
+        layout = ClusterLayout.of(root, 3).withLongLease().secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         Files.writeString(layout.webhooksFile(), "allow: ['" + hook + "']");
         servers = JvmCluster.start(layout);
         agents = ProcessCluster.of(layout);

@@ -67,7 +67,7 @@ class MemoryPressureTest {
 
     @BeforeEach
     void start(TestInfo test) throws IOException {
-        ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         if (test.getDisplayName().contains("ShortVariables")) {
             // Sealed variables are one object, so only a cluster without a key has many.
             Files.delete(layout.secretKeyFile());

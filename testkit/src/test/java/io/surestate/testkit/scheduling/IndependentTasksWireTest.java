@@ -39,7 +39,7 @@ class IndependentTasksWireTest {
     @Test
     @Tag("smoke")
     void rolesRestartAloneAndFindEachOther() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         try (ProcessCluster cluster = ProcessCluster.withEmbeddedServers(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "2Gi");
@@ -74,7 +74,7 @@ class IndependentTasksWireTest {
 
     @Test
     void aReaderGetsTheFailedAttemptOfATaskThatWaitsForItsBackoff() {
-        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withLongLease();
         try (ProcessCluster cluster = ProcessCluster.withEmbeddedServers(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "2Gi");

@@ -27,7 +27,7 @@ class MasterPortWireTest {
 
     @Test
     void portsStayDistinctOverLeaderChangesAndAnAgentRestart() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(directory, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withLongLease();
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.addAgentConfig("n1", "masterPorts: 21000-21063");

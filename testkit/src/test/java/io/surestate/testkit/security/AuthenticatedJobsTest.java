@@ -59,7 +59,7 @@ class AuthenticatedJobsTest {
         hosts = Optional.of(TestHosts.open(2));
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
         layout = ClusterLayout.of(root.resolve("with space"), 1, TestHosts.HERE)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .withLongLease()
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         shell = new UserShell(layout, UserShell.publicClassPath(root));
         cluster = ProcessCluster.withEmbeddedServers(layout);

@@ -46,7 +46,7 @@ class ChildJobsWireTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can isolate jobs");
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
         layout = ClusterLayout.of(root.resolve("cluster"), 3)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .withLongLease()
                 .secured(AuthConfig.withBootstrapToken(ADMIN));
         var _ = new UserShell(layout, UserShell.publicClassPath(root));
         cluster = ProcessCluster.start(layout);

@@ -64,8 +64,7 @@ class NetworkIsolationTest {
                         .allMatch(Files::exists),
                 "needs nftables, runc and python3");
         hosts = Optional.of(TestHosts.open(2));
-        ClusterLayout layout =
-                ClusterLayout.of(root, 1, TestHosts.HERE).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(5)));
+        ClusterLayout layout = ClusterLayout.of(root, 1, TestHosts.HERE).withLongLease();
         probes = Files.createDirectories(root.resolve("probes"));
         shell = new UserShell(layout);
         ssctl = new InProcessSsctl(

@@ -74,7 +74,7 @@ class SealedJobsTest {
         receiver.start();
         String bootstrap = Tokens.generate();
         layout = ClusterLayout.of(root.resolve("cluster"), 1)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .withLongLease()
                 .withShortLog(SNAPSHOT_ENTRIES)
                 .secured(AuthConfig.withBootstrapToken(bootstrap));
         Path hook = Files.writeString(

@@ -55,7 +55,7 @@ class SecretsClusterTest {
     @BeforeAll
     void start() throws IOException {
         layout = ClusterLayout.of(root, 1)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+                .withLongLease()
                 .withShortLog(SNAPSHOT_ENTRIES)
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         cluster = ProcessCluster.start(layout);

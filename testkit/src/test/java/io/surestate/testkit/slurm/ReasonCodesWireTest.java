@@ -30,7 +30,7 @@ class ReasonCodesWireTest {
 
     @Test
     void everyServerShowsWhyJobsWaitAndHowTheyEnded() {
-        ClusterLayout layout = ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withLongLease();
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");

@@ -12,6 +12,7 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.TaskSelector;
 import io.surestate.command.input.RequestIdOption;
+import io.surestate.statemachine.decision.FeatureLevels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,8 +31,6 @@ import picocli.CommandLine.Parameters;
             "  ssctl job signal rl/rollout/3 KILL"
         })
 public final class JobSignal extends ClusterCommand {
-    /** An older server would signal all tasks. */
-    private static final int TASK_LEVEL = 14;
 
     @Parameters(
             index = "0",
@@ -63,7 +62,8 @@ public final class JobSignal extends ClusterCommand {
                 .setJob(tasks.job())
                 .setSignal(signal);
         if (tasks.index() >= 0) {
-            session.requireLevel(TASK_LEVEL, "task");
+            // An older server would signal all tasks.
+            session.requireLevel(FeatureLevels.TASK_SIGNALS, "task");
             request.setGroup(tasks.group()).setIndex(tasks.index());
         }
         if (all || script) {

@@ -6,6 +6,7 @@ import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.TimeLimits;
+import io.surestate.api.VendorVariants;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.quota.Quantities;
 import io.surestate.api.quota.QuotaMeter;
@@ -20,7 +21,6 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.api.v1.VendorVariant;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.learning.JobKind;
@@ -141,11 +141,7 @@ public final class JobFacts {
                     .setCount(group.getCount())
                     .setMinCount(group.getMinCount())
                     .setTargetCount(group.getTargetCount())
-                    .addAllVendors(group.getVendorsList().stream()
-                            .map(variant -> VendorVariant.newBuilder()
-                                    .setName(variant.getName())
-                                    .build())
-                            .toList())
+                    .addAllVendors(VendorVariants.namesOnly(group))
                     .setSpares(group.getSpares())
                     .setResources(group.getResources())
                     .setTopology(group.getTopology()));

@@ -112,7 +112,7 @@ public record JobImporter(
                 || CheckpointSources.areNamedBy(spec)
                 || CheckpointSources.of(spec).findAny().isPresent()) {
             throw Problems.invalid(
-                    "regions, array, dependencies, upload or inputs: set (expected: none in a job of a peer)");
+                    "regions, array, dependencies, upload, inputs or the checkpoint of another job: set (expected: none in a job of a peer)");
         }
         Problems.range("origin bytes", sent.getOrigin().getSerializedSize(), 0, ORIGIN_BYTES_MAX);
         Problems.length("principal", sent.getPrincipal(), ApiLimits.NAME_CHARS_MAX);
