@@ -349,6 +349,7 @@ public final class AgentCore implements AgentLink.Events {
             lastDesired = desired;
             changesUntilMillis = nowMillis + CHANGES_MILLIS;
             runner.follow(desired);
+            reports.follow(desired);
             health.order(desired.hasRepair() ? Optional.of(desired.getRepair()) : Optional.empty());
             session = serving.with(desired);
         }

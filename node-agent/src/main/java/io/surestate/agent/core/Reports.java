@@ -3,6 +3,7 @@ package io.surestate.agent.core;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.StepLimits;
+import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.ImageResolution;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tracks what the leader has acknowledged and builds reports of the differences. Agent thread only.
@@ -24,7 +26,7 @@ import java.util.Set;
  * <p>One report is in flight at a time. It is resent unchanged until acknowledged or the epoch ends, since its sequence
  * number may already have been applied.
  *
- * <p>A task's end is reported at once. Other changes are delayed briefly, so that a short task needs only one report.
+ * <p>A task's end is reported at once. Other changes are delayed briefly, so that a short task needs only one report. The exception is a start for which somebody waits.
  */
 final class Reports {
     private static final long REPORT_DELAY_MILLIS = 500;
@@ -38,6 +40,9 @@ final class Reports {
     private NodeConditionList reportedConditions = NodeConditionList.getDefaultInstance();
     private Optional<HealthReport> reportedHooks = Optional.empty();
     private boolean healthInFlight;
+    /** The start of these allocations is reported at once. */
+    private Set<String> awaited = Set.of();
+
     private final Set<ImageResolution> reportedImages = new HashSet<>();
     private List<ImageResolution> images = List.of();
 
@@ -77,6 +82,17 @@ final class Reports {
             bounded.add(tooMany ? report.toBuilder().clearOutputTail().build() : report);
         }
         return bounded;
+    }
+
+    /** Notes the starts that peers wait for, or most likely a user who follows the output. */
+    void follow(DesiredState desired) {
+        awaited = desired.getTasksList().stream()
+                .filter(task -> !task.getStarted())
+                .filter(task -> task.getGetsPeers()
+                        || task.getGroup().getAttached()
+                        || !task.getGroup().getUpload().isEmpty())
+                .map(task -> task.getAllocation().getId())
+                .collect(Collectors.toSet());
     }
 
     /** The tags that this node has resolved; each is reported once. */
@@ -160,6 +176,7 @@ final class Reports {
     private boolean isDue(TaskReport report, long nowMillis) {
         return TaskStates.isFinal(report.getState())
                 || report.getExitState() != TaskState.TASK_STATE_UNSPECIFIED
+                || (report.getState() == TaskState.TASK_STATE_RUNNING && awaited.contains(report.getAllocationId()))
                 || nowMillis - changedMillis.computeIfAbsent(report.getAllocationId(), id -> nowMillis)
                         >= REPORT_DELAY_MILLIS;
     }

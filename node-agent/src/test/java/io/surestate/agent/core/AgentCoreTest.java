@@ -341,6 +341,25 @@ class AgentCoreTest {
     }
 
     @Test
+    void aStartThatPeersOrAUserWaitForIsReportedAtOnce() {
+        lease(9);
+        DesiredTask.Builder attached = Tasks.shell(3, "x").toBuilder();
+        attached.getGroupBuilder().setAttached(true);
+        DesiredTask.Builder uploaded = Tasks.shell(4, "x").toBuilder();
+        uploaded.getGroupBuilder().setUpload("sha256:1");
+        desire(
+                Tasks.shell(1, "x"),
+                Tasks.shell(2, "x").toBuilder().setGetsPeers(true).build(),
+                attached.build(),
+                uploaded.build());
+        pass(300);
+        assertThat(link.reports()).hasSize(1);
+        assertThat(link.reports().get(0).getTasksList())
+                .extracting(TaskReport::getAllocationId)
+                .containsExactly("a-2", "a-3", "a-4");
+    }
+
+    @Test
     void aTaskTheLedgerSawStartButTheNodeDoesNotKnowIsLost() {
         lease(9);
         desire(Tasks.shell(1, "x").toBuilder().setStarted(true).build());

@@ -48,6 +48,20 @@ class TaskRunsTest {
                 .hasValueSatisfying(what -> assertThat(what).contains("runs twice"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void anIndependentTaskWaitsForTheOldAttemptUnlessTheGangRestartsInPlace(boolean inPlace, boolean found) {
+        assertThat(runs.started(given("n1", 1), 0)).isEmpty();
+        runs.restarts("job", inPlace);
+        Allocation.Builder worker = allocation("n2", 2, 1000).toBuilder();
+        worker.getTaskBuilder().setGroup("worker");
+        assertThat(runs.allocated(worker.build(), 0)).isEmpty();
+        runs.markIndependent(worker.build());
+
+        assertThat(runs.started(new TaskRuns.Run("n2", worker.build()), 0).isPresent())
+                .isEqualTo(found);
+    }
+
     @Test
     void oneThatSleepsIsExcused() {
         assertThat(runs.started(given("asleep", 1), 0)).isEmpty();
