@@ -22,7 +22,7 @@ restart_server() {
   rm -rf "$state/surestate"
   cp -a "$build/surestate" "$state/"
   [[ -d $state/server ]] || bootstrap=(--bootstrap)
-  # The lease and the heartbeat are long because the emulated agent takes a minute to start, and seconds to answer.
+  # The lease and the heartbeat are long because the emulated agent takes minutes to start, and seconds to answer.
   cat >"$state/surestated.yaml" <<YAML
 clusterId: lab
 serverId: server
@@ -72,6 +72,9 @@ YAML
   echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"
   on_node cp "$shared/surestate-agent.yaml" /etc/surestate/
   on_node cp "$shared/surestate-agent" /etc/default/
+  # Emulation makes the agent's first poll take longer than the 30 s that its unit allows.
+  on_node sh -ec 'cd /etc/systemd/system; mkdir -p surestate-agent.service.d
+    printf "[Service]\nWatchdogSec=10min\n" >surestate-agent.service.d/lab.conf; systemctl daemon-reload'
   restart_agent
 }
 

@@ -178,7 +178,7 @@ cd \$SURESTATE_POOLED_SHARED_PATH
 [ -e \$1 ] || { echo "from \$1" >\$1; exit 1; }
 until [ -s lab ] && [ -s second ] && [ -s container ]; do sleep 1; done
 echo \$PWD >\$2/\$1.path; cat lab second container >\$2/\$1.new; mv \$2/\$1.new \$2/\$1.read
-until [ -e \$2/finish ]; do sleep 1; done
+until [ -e \$2/finish ]; do sleep 20; done
 TASK
   local name volume common='restart: TASK, resources: {cpu: 250m, memory: 128Mi}'
   client ssctl job submit -f - <<JOB

@@ -15,8 +15,10 @@ import io.surestate.testkit.cluster.UserShell;
 import io.surestate.testkit.example.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,9 +51,17 @@ class ChildJobsWireTest {
                 .withLongLease()
                 .secured(AuthConfig.withBootstrapToken(ADMIN));
         var _ = new UserShell(layout, UserShell.publicClassPath(root));
+        Path hook = UserShell.script(root.resolve("hook"), """
+                case $(cat) in
+                  *'"name":"vetoed"'*) echo '{"allow": false, "message": "not today"}' ;;
+                  *'"name":"moved"'*) echo '{"allow": true, "amend": {"tenant": "other"}}' ;;
+                  *) echo '{"allow": true}' ;;
+                esac""");
+        Files.writeString(layout.sectionFile("submitHook"), "{timeLimit: 10s, program: " + hook + "}");
         cluster = ProcessCluster.start(layout);
         cluster.addAgentConfig(
-                "n1", "drivers: {accounts: {alice: nobody, boss: nobody}, mounts: ['%s']}".formatted(root));
+                "n1",
+                "drivers: {accounts: {alice: nobody, boss: nobody}, mounts: ['%s'], images: ['%1$s']}".formatted(root));
         cluster.startAgent("n1", "0-1", "4Gi");
         api = Api.of(layout);
         await().atMost(PATIENCE).ignoreExceptions().until(() -> api.readyNodes() == 1);
@@ -93,6 +103,10 @@ class ChildJobsWireTest {
                   - {name: main, count: 2, minCount: 1, resources: {cpu: 10m, memory: 64Mi},
                      command: [sh, -c, 'cat .surestate/job-token; echo; exec sleep 600']}
                 """.formatted(name, maxChildren));
+        return withTokenIn(owner, name);
+    }
+
+    private static InProcessSsctl withTokenIn(InProcessSsctl owner, String name) {
         return with(await().atMost(PATIENCE)
                 .until(
                         () -> owner.run("logs " + name + "/main/0").out(),
@@ -156,6 +170,33 @@ class ChildJobsWireTest {
         with(ADMIN).succeed("job cancel parent --force --yes");
         awaitCancelled("one");
         with(ADMIN).succeed("job cancel plain");
+    }
+
+    @Test
+    void aContainerHasATokenWhoseChildrenPassTheSubmitHook() throws Exception {
+        Path busybox = Path.of("/usr/bin/busybox");
+        assumeTrue(
+                Files.exists(busybox) && Files.exists(Path.of("/usr/sbin/runc")),
+                "runc or busybox-static is missing: run .ci/packages");
+        Path programs = Files.createDirectories(root.resolve("image/bin"));
+        for (String program : List.of("sh", "cat", "sleep")) {
+            Files.copy(busybox, programs.resolve(program), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        InProcessSsctl alice = with(with(ADMIN).succeed("token create alice --tenant default"));
+        submit(alice, """
+                name: boxed
+                maxChildren: 1
+                image: %s
+                resources: {cpu: 250m, memory: 64Mi}
+                command: cat ${SURESTATE_HOSTFILE%%/*}/job-token; echo; exec sleep 600
+                """.formatted(programs.getParent()));
+        InProcessSsctl parent = withTokenIn(alice, "boxed");
+
+        assertRefused(parent, RUN + "--name vetoed -- true", "not today");
+        assertRefused(parent, RUN + "--name moved -- true", "tenant");
+        parent.succeed(RUN + "--name allowed -- sleep 600");
+        alice.succeed("job cancel boxed");
+        awaitCancelled("allowed");
     }
 
     @Test
