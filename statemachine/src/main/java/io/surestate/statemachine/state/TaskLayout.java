@@ -18,7 +18,7 @@ final class TaskLayout {
     private final TreeMap<String, Span> spans = new TreeMap<>();
     private final int size;
     private final BitSet independent = new BitSet();
-    /** The positions of the two kinds of tasks, if the job has independent ones. */
+    /** These are the positions of the two kinds of tasks, if the job has independent ones. */
     private final int[] gangPositions;
 
     private final int[] independentPositions;

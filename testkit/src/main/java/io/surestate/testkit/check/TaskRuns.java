@@ -30,7 +30,7 @@ public final class TaskRuns {
     /** These allocations belong to an attempt that has ended for their whole gang. */
     private final Set<String> ofEndedAttempt = new HashSet<>();
 
-    /** Those of them whose job has restarted as a whole, for which independent tasks must wait too. */
+    /** These belong to a job that has restarted as a whole, so independent tasks must wait for them too. */
     private final Set<String> ofWholeRestart = new HashSet<>();
 
     /** These allocations are of independent tasks. */
