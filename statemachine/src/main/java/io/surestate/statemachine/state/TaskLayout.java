@@ -5,6 +5,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
@@ -17,14 +18,15 @@ final class TaskLayout {
 
     private final TreeMap<String, Span> spans = new TreeMap<>();
     private final int size;
-    private final BitSet independent = new BitSet();
-    /** These are the positions of the two kinds of tasks, if the job has independent ones. */
+
+    /** These are the ascending positions of the two kinds of tasks, if the job has independent ones. */
     private final int[] gangPositions;
 
     private final int[] independentPositions;
 
     /** An array has no tasks; its elements have. */
     TaskLayout(Job job) {
+        BitSet independent = new BitSet();
         int next = 0;
         for (TaskGroup group : job.getStatus().hasArray()
                 ? List.<TaskGroup>of()
@@ -35,17 +37,17 @@ final class TaskLayout {
         }
         size = next;
         independentPositions = independent.stream().toArray();
-        gangPositions = IntStream.range(0, hasIndependent() ? size : 0)
+        gangPositions = IntStream.range(0, independent.isEmpty() ? 0 : size)
                 .filter(position -> !independent.get(position))
                 .toArray();
     }
 
     boolean hasIndependent() {
-        return !independent.isEmpty();
+        return independentPositions.length > 0;
     }
 
     boolean isIndependent(int position) {
-        return independent.get(position);
+        return Arrays.binarySearch(independentPositions, position) >= 0;
     }
 
     /** Returns a view of the independent tasks among all of the job, or of its gang. */
