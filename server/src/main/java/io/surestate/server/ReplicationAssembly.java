@@ -102,7 +102,7 @@ final class ReplicationAssembly implements AutoCloseable {
                 consumer -> new RatisLog(
                         LogAssembly.settings(config, dataDir, memory),
                         consumer,
-                        new GrpcPeers(channels),
+                        new GrpcPeers(channels, config.electionTimeout()),
                         new PeerSnapshots(channels, config.clusterId(), config.serverId()),
                         tls.map(ServerTls::peers),
                         config.servesOwnAccountOnly() ? new OwnAccountOnly()::problem : ConnectionCheck.NONE));

@@ -28,9 +28,9 @@ class LinearizableReadsTest {
     private static final int CALLERS = 8;
     private static final int READS = 100;
 
-    /** A read may fail during an election, so a pause of this JVM must not cause one. */
+    /** A read fails during an election, or after the election timeout, so a pause of this JVM must not reach it. */
     private static final ClusterLayout.Timing STEADY_LEADER = new ClusterLayout.Timing(
-            Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(5));
+            Duration.ofMinutes(2), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(20));
 
     @TempDir
     private Path directory;

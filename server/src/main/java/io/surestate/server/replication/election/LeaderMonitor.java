@@ -115,7 +115,7 @@ public final class LeaderMonitor {
 
     /** Answers a follower's probe: completes with the commit index once a majority has confirmed this server's term. */
     public CompletableFuture<Long> confirm(long term) {
-        return LeaderConfirmation.ask(term, otherVoters(), new GrpcPeers(channels))
+        return LeaderConfirmation.ask(term, otherVoters(), new GrpcPeers(channels, electionTimeout))
                 .thenApply(confirmed -> elections.progress().committed());
     }
 

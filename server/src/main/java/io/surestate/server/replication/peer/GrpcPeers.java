@@ -10,17 +10,22 @@ import io.surestate.api.v1.PeersGrpc;
 import io.surestate.server.replication.log.FollowerTerm;
 import io.surestate.server.replication.log.Peers;
 import io.surestate.server.replication.log.ProposalFailedException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Asks other servers over their client ports. */
 public final class GrpcPeers implements Peers {
-    private static final long ANSWER_MILLIS_MAX = 1_000;
+    /** A short election timeout is no reason to fail a read on a server that is only busy. */
+    private static final long ANSWER_MILLIS_MIN = 1_000;
 
     private final ServerChannels channels;
+    private final long answerMillis;
 
-    public GrpcPeers(ServerChannels channels) {
+    /** It waits for an answer as long as the election timeout, so that a pause which the leader survives fails no read. */
+    public GrpcPeers(ServerChannels channels, Duration electionTimeout) {
         this.channels = channels;
+        this.answerMillis = Math.max(ANSWER_MILLIS_MIN, electionTimeout.toMillis());
     }
 
     @Override
@@ -46,7 +51,7 @@ public final class GrpcPeers implements Peers {
 
     private <Q, R> CompletableFuture<R> ask(String serverId, MethodDescriptor<Q, R> method, Q question) {
         CallOptions soon =
-                CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(answerMillis, TimeUnit.MILLISECONDS);
         return channels.to(serverId)
                 .map(channel -> FutureReply.to(channel, method, soon, question))
                 .orElseGet(() -> CompletableFuture.failedFuture(
