@@ -19,6 +19,17 @@
     <fileSet>
       <directory>src/main/lib</directory>
       <outputDirectory>lib</outputDirectory>
+      <excludes>
+        <exclude>ssctl-client.pl</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/lib</directory>
+      <outputDirectory>lib</outputDirectory>
+      <includes>
+        <include>ssctl-client.pl</include>
+      </includes>
+      <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
       <directory>src/main/slurm</directory>

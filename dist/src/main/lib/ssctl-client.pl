@@ -1,36 +1,44 @@
+#!/usr/bin/env -S PERL_SKIP_LOCALE_INIT=ssctl /usr/bin/perl -tXC0
 # Passes a command line of ssctl to the host's command service or to the user's resident process, or else runs it in a new JVM.
-# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR PLACE ARGUMENT..., where the place is that of the command in command-table,
-# or "step" if ssctl-srun.pl has loaded this script.
-# The frames are described in io.surestate.cli.resident.Frames. The script needs only perl-base.
-use strict;
+# Usage: ssctl-client.pl PLACE ARGUMENT..., with the command's place in command-table, or "step" from ssctl-srun.pl. Slurm's short
+# commands are links to this file. It needs only perl-base, and io.surestate.cli.resident.Frames describes its frames.
+use v5.12;
 
 # These are the values of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
-my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
-my ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF) = (4, 11, 32, 110, 4096);
-my ($REFUSED, $UNAVAILABLE, $OUTCOME_UNKNOWN) = (1, 3, 4);
+our ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
+our ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF, $REFUSED) = (4, 11, 32, 110, 4096, 1);
 # The client waits this many seconds for a frame. A slow process gets long, because a new JVM would be slower still and add load.
-my $PATIENCE = 120;
-# A process that a signal has stopped gets these times: while the command can start over, and after that.
-my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
-# This is more than any short command reads.
-my $INPUT_BYTES_MAX = 2 << 20;
+our $PATIENCE = 120;
 # A step that has begun looks so many more times for another resident process.
 my $resumptions_left = 30;
 
-my ($launcher, $jar, $place, @arguments) = @ARGV;
-my $is_step = $place eq 'step';
+# Perl has opened its own files in the places of closed standard descriptors.
+open STDIN, '<', '/dev/null' if "@{[ (stat STDIN)[0, 1] ]}" eq "@{[ (stat __FILE__)[0, 1] ]}";
+open $_, '>', '/dev/null' for grep { !((lstat '/proc/self/fd/' . fileno $_)[2] & 0200) } *STDOUT, *STDERR;
+our $home = $ENV{SURESTATE_HOME} = do { open my $self, '<', __FILE__; readlink('/proc/self/fd/' . fileno $self) =~ s{(/[^/]+){2}\z}{}r };
+my $jar = do { opendir my $names, "$home/lib"; "$home/lib/" . (sort grep { /\Asurestate-cli-.*[.]jar\z/ } readdir $names)[-1] };
+our $is_link = __FILE__ !~ /[.]pl\z/;
+our ($place, @arguments) = ($is_link ? ('service', 'slurm', __FILE__ =~ s{.*/}{}sr) : (), @ARGV);
+our $is_step = $place eq 'step';
 
-# The launcher set this to keep Perl from loading the locale, which takes time and may not be installed.
+# This keeps Perl from loading the locale, which takes time and may not be installed.
 delete $ENV{PERL_SKIP_LOCALE_INIT} if $ENV{PERL_SKIP_LOCALE_INIT} eq 'ssctl';
+delete @ENV{ grep { /\ASURESTATE_CALLER_/ } keys %ENV } if $is_link;
 
 # These hold the input that a command gets again if it starts over or is resumed, and what a step has recorded for that.
-my ($input, $input_ended, %progress) = ('', 0);
+our ($input, $input_ended, %progress) = ('', 0);
 # This holds the exit code, once a signal has come.
-my $signalled;
+our $signalled;
 # These are the frames of signal handlers, which must not interrupt another. One that cannot be sent is kept for the next process.
-my @queued;
+our @queued;
 # These belong to the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
-my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $trapped, $attached, $writes, $streamed, @output);
+our ($socket, $received, $input_sent, $input_wanted, $signal_sent, $trapped, $attached, $writes, $streamed, @output);
+
+# Compiling takes longer than a short command runs, so the functions that it does not need are loaded at their first call.
+sub AUTOLOAD {
+    require "$home/lib/ssctl-on-demand.pl";
+    goto &{ __PACKAGE__->can(our $AUTOLOAD) };
+}
 
 sub contents {
     my ($path) = @_;
@@ -39,22 +47,11 @@ sub contents {
     return scalar <$file>;
 }
 
-sub unix_socket {
-    socket my $new, $AF_UNIX, $SOCK_STREAM, 0 or return;
-    binmode $new;
-    return $new;
-}
-
-sub address {
-    my ($path) = @_;
-    return pack 'S Z108', $AF_UNIX, $path;
-}
-
 sub connect_to {
     my ($path, $seconds) = @_;
-    my $new = unix_socket() or return;
+    socket my $new, $AF_UNIX, $SOCK_STREAM, 0 or return;
     setsockopt $new, $SOL_SOCKET, $_, pack 'l!l!', $seconds // $PATIENCE, 0 for $SO_SNDTIMEO, $SO_RCVTIMEO;
-    return connect($new, address($path)) ? $new : ();
+    return connect($new, pack 'S Z108', $AF_UNIX, $path) ? $new : ();
 }
 
 # Returns the process and the user at the other end.
@@ -96,10 +93,6 @@ sub send_frame {
     return write_all($socket, pack 'a N/a*', $type, $payload);
 }
 
-sub queue_frame {
-    return push @queued, [@_];
-}
-
 # Answers with the first bytes of a file or a socket, or with the error of opening or reading it.
 sub send_contents {
     my ($handle, $bytes_max) = @_;
@@ -123,42 +116,6 @@ sub send_file {
     return 1;
 }
 
-# Reads the input of an attached command. The alarm ends a read whose data another process has taken meanwhile.
-sub stream_input {
-    local $SIG{ALRM} = sub { };
-    alarm 1;
-    my $length = sysread STDIN, my $data, 65536;
-    my $error = $! + 0;
-    alarm 0;
-    return if !defined $length && ($error == $EINTR || $error == $EAGAIN);
-    $input_wanted = 0;
-    $input_sent = length($input .= $data) if $is_step;
-    $! = $error;
-    return send_frame(defined $length ? ('I', $data) : ('F', failure()));
-}
-
-# Reads the input up to its end, unless it pauses for so many seconds. Returns the error, if any.
-sub collect_input {
-    my ($seconds) = @_;
-    while (!$input_ended && (is_ready(*STDIN, 0, $seconds) || !defined $seconds)) {
-        my $length = sysread STDIN, $input, 65536, length $input;
-        return failure() if !defined $length && $! != $EINTR && $! != $EAGAIN;
-        $input_ended = defined $length && ($length == 0 || length $input > $INPUT_BYTES_MAX);
-    }
-    return '';
-}
-
-# Returns false if the input of a short command keeps it waiting.
-sub send_input {
-    return $input_wanted = $streamed = 1 if $attached && !$input_ended && $input_sent == length $input;
-    my $error = $attached ? '' : collect_input(0.1);
-    return 0 if !$attached && !$error && !$input_ended;
-    my $part = substr $input, $input_sent, 65536;
-    $input_sent += length $part;
-    send_frame($error ? ('F', $error) : ('I', $part));
-    return 1;
-}
-
 # Returns the error of the standard output, unless its reader has left.
 sub write_output {
     my $error = '';
@@ -168,20 +125,6 @@ sub write_output {
         $error ||= write_all(*STDOUT, $bytes) if $type eq 'O';
     }
     return $error =~ /\A(?!$EPIPE )\d+ (.*)/s ? $1 : '';
-}
-
-# Records a value together with its effects: so much input is not needed again, and this output is printed. Returns the error, if any.
-sub keep_progress {
-    my ($key, $used_bytes, $value, $text, $errors) = @_;
-    $progress{$key} = $value;
-    $input_sent -= length substr $input, 0, $used_bytes, '';
-    return write_all(*STDOUT, $text) || write_all(*STDERR, $errors);
-}
-
-sub has_stalled {
-    my ($silence) = @_;
-    return $silence > $PATIENCE || $silence > ($writes || $streamed ? $PATIENCE_STOPPED_COMMITTED : $PATIENCE_STOPPED)
-        && contents('/proc/' . (peer($socket))[0] . '/status') =~ /^State:\s*T/m;
 }
 
 # Returns the type and the payload; the type is 'closed' or 'silent' if no frame comes.
@@ -210,10 +153,10 @@ sub next_frame {
 }
 
 sub request {
-    my ($name, $home) = (getpwuid $>)[0, 7];
+    my ($name, $directory) = (getpwuid $>)[0, 7];
     my $kind = !((lstat '/proc/self/fd/0')[2] & 0400) ? 'WRITE_ONLY'
         : readlink('/proc/self/fd/0') =~ m{\A/dev/(?:pts/|tty)} ? 'TERMINAL' : 'OTHER';
-    return join "\0", $>, $name // '?', $home // '?', readlink '/proc/self/cwd', $kind, readlink '/proc/self/ns/mnt',
+    return join "\0", $>, $name // '?', $directory // '?', readlink '/proc/self/cwd', $kind, readlink '/proc/self/ns/mnt',
         scalar @arguments, @arguments, %ENV;
 }
 
@@ -251,7 +194,7 @@ sub handle {
         return 'input' if !send_input();
     } elsif ($type eq 'Y') {
         $trapped = 1;
-        $SIG{$_} = sub { queue_frame('Y', $_[0]) } for grep { $SIG{$_} ne 'IGNORE' } @words;
+        $SIG{$_} = sub { push @queued, ['Y', $_[0]] } for grep { $SIG{$_} ne 'IGNORE' } @words;
     } elsif ($type eq 'Z' && $is_step) {
         serve_step(\%progress, unpack '(N/a)*', $payload);
     } elsif ($type eq 'W') {
@@ -294,12 +237,6 @@ sub relay {
     return !$writes && !$streamed || $is_step && $outcome eq 'gone' ? $outcome : give_up();
 }
 
-sub give_up {
-    push @output, ['E', 'ssctl: the process that ran this command stopped; ' . ($is_step ? "the step is cancelled\n"
-        : $writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n")];
-    return finish($writes || %progress ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
-}
-
 # Runs the command on a connection that the argument opens. Returns as relay does, but never 'busy' or 'input'.
 sub run_on {
     my ($open) = @_;
@@ -332,43 +269,18 @@ sub connect_to_service {
     return (peer($service))[1] == $owner ? $service : ();
 }
 
-# A library such as that of proxychains must be in the process that connects to the servers.
-sub preloads_networking {
-    for my $name (split /[: ]+/, $ENV{LD_PRELOAD}) {
-        my $stem = $name =~ s/\.so.*//sr;
-        my ($file) = $name =~ m{/} ? $name : contents('/proc/self/maps') =~ m{ (/\S*/\Q$stem\E[^/\s]*)$}m;
-        return 1 if contents($file) =~ /connect\0|getaddrinfo\0|gethostbyname\0/;
-    }
-    return 0;
-}
-
-sub run_in_new_jvm {
-    if (length $input || $input_ended) {
-        # The child feeds what has been read already.
-        my $parent = open my $again, '-|';
-        if (defined $parent && !$parent) {
-            write_all(*STDOUT, $input);
-            exec 'cat' if !$input_ended;
-            exit 0;
-        }
-        open STDIN, '<&', $again or exit 126;
-        exec_launcher();
-    }
-    return exec_launcher();
-}
-
-sub exec_launcher {
-    $ENV{SURESTATE_OWN_JVM} = 1;
-    exec '/bin/sh', $launcher, @arguments or print {*STDERR} "ssctl: $launcher: $!\n";
-    exit 126;
-}
-
 binmode $_ for *STDIN, *STDOUT, *STDERR;
+# Only the launcher obeys these settings, reports a directory that is gone, and saves the variables that are not UTF-8.
+my $variables = $is_link ? join "\0", %ENV : '';
+run_in_new_jvm() if $is_link && (($ENV{SSCTL_RESIDENT} // 1) . $ENV{SSCTL_OPTS} . $ENV{SSCTL_MAIN} ne '1' || !-d readlink '/proc/self/cwd'
+    || !utf8::decode($variables) || $variables =~ /[^\0-\x{D7FF}\x{E000}-\x{10FFFF}]/);
+require "$home/lib/ssctl-on-demand.pl" if $place ne 'service';
 # The service is asked for every command, since it also prints help and the version. A resident process is started only if needed.
-my $outcome = $< != $> || !-e '/proc/self/ns/net' ? 'own' : $is_step ? plan_step() : preloads_networking() ? 'own' : run_on(\&connect_to_service);
+my $outcome = $< != $> || !-e '/proc/self/ns/net' ? 'own' : $is_step ? plan_step()
+    : $ENV{LD_PRELOAD} && preloads_networking() ? 'own' : run_on(\&connect_to_service);
 if ($outcome ne 'own' && $place ne 'own') {
-    require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
-    do { run_in_resident_process($launcher, $jar) } while %progress && $resumptions_left--;
+    require "$home/lib/ssctl-resident.pl";
+    do { run_in_resident_process($jar) } while %progress && $resumptions_left--;
 }
 # A JVM would start such a step anew.
 %progress ? give_up() : $is_step ? become_jvm() : run_in_new_jvm();

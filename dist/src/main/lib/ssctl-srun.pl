@@ -146,7 +146,6 @@ if (__FILE__ eq $copy) {
     $owner = connect_in($work, '.surestate-owner');
     wait_outside() if open $start_lock, '>>', $start_path and !flock $start_lock, $LOCK_AT_ONCE;
 }
-opendir my $libraries, "$home/lib";
-@ARGV = ("$home/bin/ssctl", "$home/lib/" . (sort grep { /\Asurestate-cli-.*[.]jar\z/ } readdir $libraries)[-1], qw(step slurm srun), @arguments);
+@ARGV = (qw(step slurm srun), @arguments);
 require "$home/lib/ssctl-step.pl";
 require "$home/lib/ssctl-client.pl";

@@ -2,13 +2,13 @@
 use strict;
 
 my ($O_PATH, $WNOHANG, $KILLED) = (010000000, 1, 137);
-my (undef, undef, undef, undef, @command_line) = @ARGV;
+my (undef, undef, @command_line) = @ARGV;
 my ($child, $child_code, $progress);
 
 sub report_child {
     local ($!, $?) = (0, 0);
     $child_code = $? & 127 ? $KILLED : $? >> 8 if $child && waitpid($child, $WNOHANG) > 0;
-    return defined $child_code && queue_frame('C', chr $child_code);
+    return defined $child_code && push our @queued, ['C', chr $child_code];
 }
 
 # A step that is resumed keeps its child, and hears of its end again.

@@ -194,7 +194,16 @@ class LaunchersTest {
                 Files.createDirectory(home.resolve("slurm")).resolve(command),
                 LinkOption.NOFOLLOW_LINKS);
 
-        assertThat(arguments("../slurm/" + command, "")).endsWith("slurm", command, "my file");
+        for (String script : List.of("lib/ssctl-client.pl", "lib/ssctl-on-demand.pl")) {
+            Files.copy(Shell.source().resolve("dist/src/main/" + script), home.resolve(script));
+        }
+        Stream.of("bin/ssctl", "lib/ssctl-client.pl")
+                .forEach(program -> assertThat(home.resolve(program).toFile().setExecutable(true))
+                        .isTrue());
+        Shell shell = new Shell(home, Map.of("JAVA_HOME", home.toString(), "SSCTL_RESIDENT", "0"));
+
+        assertThat(shell.run("slurm/" + command + " 'my file'", 60).output().lines())
+                .endsWith("slurm", command, "my file");
     }
 
     @Test
@@ -285,7 +294,7 @@ class LaunchersTest {
     })
     void runsACommandAsTheTableSays(String job, String arguments, String expected) throws IOException {
         Files.writeString(home.resolve("lib/ssctl-client.pl"), """
-        print join ' ', $ARGV[2], (defined $ENV{SURESTATE_CALLER_FUNCTIONS} ? 'environment' : ()),
+        print join ' ', $ARGV[0], (defined $ENV{SURESTATE_CALLER_FUNCTIONS} ? 'environment' : ()),
             grep { $SIG{$_} eq 'IGNORE' } qw(TERM TTIN);
         """);
         Shell shell = new Shell(home, Map.of("SLURM_JOB_ID", job, "SSCTL_RESIDENT", "1"));

@@ -131,6 +131,26 @@ class ResidentIT {
         assertThat(jvms()).isEqualTo(before + 1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"<&-", ">&-", "2>&-", "<&- >&- 2>&-"})
+    void aSlurmCommandTakesClosedDescriptorsForTheNullDevice(String closed) {
+        assertThat(served("sinfo -h -o %P " + closed))
+                .isEqualTo(served("sinfo -h -o %P " + closed.replace("&-", "/dev/null")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            value = {
+                "LC_ALL=xx_YY.UTF-8 sinfo 2>&1 | grep -ci locale # 0",
+                "mkdir gone; cd gone; rmdir ../gone; sinfo # the working directory no longer exists",
+                "ln -sf $(command -v sinfo) .; ./sinfo # PARTITION",
+                "id=$(A=$(printf '\\351') sbatch --parsable -H --wrap true); ssctl job get $id -o json # _41"
+            })
+    void aSlurmCommandThatSkipsTheLauncherActsAsWithIt(String command, String expected) {
+        assertThat(run(command).output()).contains(expected);
+    }
+
     @Test
     void commandsShareAConnectionButNoCredentials() {
         int port = ServerPorts.take();

@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import com.google.common.base.CharMatcher;
 import io.surestate.api.limits.ApiLimits;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,6 +33,8 @@ public final class Names {
     private static final Pattern CONSUMABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
     private static final Pattern VISIBLE = Pattern.compile("[ \\p{L}\\p{M}\\p{N}\\p{P}\\p{S}]");
     private static final int SHOWN_CHARS_MAX = 64;
+
+    private static final CharMatcher PLAIN = CharMatcher.inRange(' ', '~');
 
     private Names() {}
 
@@ -118,6 +121,9 @@ public final class Names {
 
     /** The same, except for the controls that lay out the text, which stay. */
     public static String printable(String text, String kept) {
+        if (PLAIN.matchesAllOf(text)) {
+            return text;
+        }
         StringBuilder out = new StringBuilder(text.length());
         for (int at = 0; at < text.length(); ) {
             int next = text.codePointAt(at);

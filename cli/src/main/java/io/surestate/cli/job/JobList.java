@@ -231,6 +231,7 @@ public final class JobList extends ClusterCommand {
                         .setFilter(filter)
                         .setIncludeFinished(finished)
                         .setSummary(summary)
+                        .setBrief(summary)
                         .build());
     }
 

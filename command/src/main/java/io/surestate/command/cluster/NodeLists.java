@@ -41,12 +41,6 @@ public final class NodeLists {
                 .nodes();
     }
 
-    /** Returns at least one node for each combination of totals, pool and classes. */
-    public static List<Entry> shapes(Session session) {
-        return listed(session, NodeFilter.newBuilder().setOnePerShape(true).build())
-                .nodes();
-    }
-
     public static Listed listed(Session session) {
         return listed(session, NodeFilter.getDefaultInstance());
     }

@@ -27,8 +27,6 @@ import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,8 +39,6 @@ import java.util.regex.Pattern;
 public final class Session implements AutoCloseable {
     /** A command that has waited this long says why. */
     public static final Duration UNEXPLAINED_MAX = Duration.ofSeconds(5);
-
-    private static final int PAGE_SIZE = 1_000;
 
     /** This matches the methods that change nothing. */
     private static final Pattern READING = Pattern.compile("(Get|List|Explain|Read|Watch)[A-Z]\\w*|WhoAmI");
@@ -140,33 +136,13 @@ public final class Session implements AutoCloseable {
      */
     public <Q, R> Iterable<R> pages(
             MethodDescriptor<Q, R> method, Function<PageRequest, Q> request, Function<R, PageInfo> paging) {
-        return () -> new Iterator<R>() {
-            private String token = "";
-            private boolean more = true;
+        return () -> new PageIterator<>(page -> call(method, request.apply(page)), paging, hooks.caller(), false);
+    }
 
-            @Override
-            public boolean hasNext() {
-                return more;
-            }
-
-            @Override
-            public R next() {
-                if (!more) {
-                    throw new NoSuchElementException();
-                }
-                if (!token.isEmpty()) {
-                    hooks.caller().awaitTurn();
-                }
-                PageRequest page = PageRequest.newBuilder()
-                        .setSize(PAGE_SIZE)
-                        .setToken(token)
-                        .build();
-                R response = call(method, request.apply(page));
-                token = paging.apply(response).getNextPageToken();
-                more = !token.isEmpty();
-                return response;
-            }
-        };
+    /** Iterates as {@link #pages} does, but the servers work on the next page while the caller works on this one. */
+    public <Q, R> Iterable<R> pagesAhead(
+            MethodDescriptor<Q, R> method, Function<PageRequest, Q> request, Function<R, PageInfo> paging) {
+        return () -> new PageIterator<>(page -> call(method, request.apply(page)), paging, hooks.caller(), true);
     }
 
     /** Opens a stream as {@link ClusterClient#stream} does, with the session's timeout. */

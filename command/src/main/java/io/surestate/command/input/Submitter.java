@@ -33,6 +33,11 @@ public record Submitter(
                 warning -> context.err().println(program + ": warning: " + warning));
     }
 
+    /** Describes the same submission for a second translation, whose warnings have been printed already. */
+    public Submitter withoutWarnings() {
+        return new Submitter(environment, directory, caller, now, _ -> {});
+    }
+
     public void warn(String warning) {
         warnings.accept(warning);
     }

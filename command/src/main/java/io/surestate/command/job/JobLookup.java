@@ -60,6 +60,11 @@ public final class JobLookup {
         lists.setIncludeWaitReasons(true);
     }
 
+    /** Makes its lists leave out of each spec what no line of a queue shows. */
+    public void listBriefJobs() {
+        lists.setBrief(true);
+    }
+
     /** Makes its lists keep these variables of each job. */
     public void includeVariables(List<String> names) {
         lists.addAllVariables(names);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -40,6 +41,9 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft, Opt
             "resident set",
             "STACK",
             "stack size"));
+
+    private static final Map<String, Pattern> LINES = new ConcurrentHashMap<>();
+
     /** These are the names of all limits, as Slurm has them. */
     public static final List<String> NAMES = List.copyOf(LABELS.keySet());
 
@@ -75,7 +79,7 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft, Opt
     }
 
     private static Optional<String> find(String line, String text) {
-        return Pattern.compile("^" + line, Pattern.MULTILINE)
+        return LINES.computeIfAbsent(line, _ -> Pattern.compile("^" + line, Pattern.MULTILINE))
                 .matcher(text)
                 .results()
                 .findFirst()

@@ -88,7 +88,7 @@ public record Association(
         Map<String, String> parents = new HashMap<>();
         tenants.forEach(status ->
                 parents.put(status.getTenant().getName(), status.getTenant().getParent()));
-        String cluster = ClusterName.of(session.status().getMeta(), context.environment());
+        String cluster = ClusterName.of(() -> session.status().getMeta(), context.environment());
         List<Association> rows = new ArrayList<>();
         for (TenantStatus status : tenants) {
             String account = status.getTenant().getName();

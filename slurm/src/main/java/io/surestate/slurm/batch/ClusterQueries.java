@@ -1,5 +1,6 @@
 package io.surestate.slurm.batch;
 
+import io.surestate.api.BriefJobs;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.JobFilters;
 import io.surestate.api.NodeAccounts;
@@ -62,7 +63,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private final Map<String, NodeSpec> hardware = new HashMap<>();
     private List<NodeLists.Entry> nodeList = List.of();
-    private List<NodeLists.Entry> shapes = List.of();
+
     private Identity identity = Identity.getDefaultInstance();
 
     private @Nullable Map<String, JobClass> classes;
@@ -93,6 +94,13 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     public ClusterQueries withWaitReasons() {
         jobs.includeWaitReasons();
         return this;
+    }
+
+    /** Makes its lists ask for {@linkplain BriefJobs brief jobs}, unless the accounts of a node's hook need more. */
+    public void listBriefJobs() {
+        if (accounts.isEmpty()) {
+            jobs.listBriefJobs();
+        }
     }
 
     private static NodeAccounts readAccounts(Caller caller, String file) {
@@ -166,14 +174,6 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return Collections.unmodifiableMap(hardware);
     }
 
-    @Override
-    public List<NodeLists.Entry> shapes() {
-        if (shapes.isEmpty()) {
-            shapes = nodeList.isEmpty() ? NodeLists.shapes(session) : nodeList;
-        }
-        return shapes;
-    }
-
     private List<NodeLists.Entry> nodeList() {
         if (nodeList.isEmpty()) {
             nodeList = NodeLists.all(session);
@@ -183,7 +183,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     @Override
     public String clusterName() {
-        return ClusterName.of(meta(), environment);
+        return ClusterName.of(this::meta, environment);
     }
 
     /** Returns whether the cluster or a node has this consumable resource. */

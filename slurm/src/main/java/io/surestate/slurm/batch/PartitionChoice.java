@@ -19,12 +19,11 @@ import java.util.Map;
  * @param partitions those that the job may get
  */
 record PartitionChoice(String jobClass, String qos, List<String> pools, List<JobClass> partitions) {
+    /** This stands for the default partition, as long as nothing needs its rules. */
+    static final PartitionChoice DEFAULT = new PartitionChoice("", "", List.of(), List.of());
+
     static PartitionChoice of(SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
-        boolean mayMatter = options.has(JobOption.PARTITION)
-                || options.has(JobOption.QOS)
-                || cluster.shapes().stream()
-                        .anyMatch(shape -> shape.node().getSpec().getJobClassesCount() > 0);
-        Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
+        Map<String, JobClass> classes = cluster.classes();
         List<String> named = options.list(JobOption.PARTITION);
         named.stream()
                 .filter(name -> !name.equals("all")

@@ -14,12 +14,10 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.command.FileStatus;
-import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Times;
 import io.surestate.command.input.Values;
@@ -63,6 +61,7 @@ public final class SbatchJob {
     private final Submitter submitter;
     private final ClusterFacts cluster;
     private @Nullable PartitionChoice choice;
+    private boolean guesses;
 
     /** Supplies what a translation needs to know of the cluster. */
     public interface ClusterFacts {
@@ -74,17 +73,6 @@ public final class SbatchJob {
 
         default String clusterName() {
             return ClusterName.DEFAULT;
-        }
-
-        /** Returns at least one node for each combination of totals, pool and classes, which costs less than all nodes. */
-        default List<NodeLists.Entry> shapes() {
-            return nodes().entrySet().stream()
-                    .map(node -> new NodeLists.Entry(
-                            Node.newBuilder()
-                                    .setSpec(hardware().getOrDefault(node.getKey(), NodeSpec.getDefaultInstance()))
-                                    .build(),
-                            node.getValue()))
-                    .toList();
         }
 
         /** Returns the names of the node pools. */
@@ -108,6 +96,12 @@ public final class SbatchJob {
         this.options = options;
         this.submitter = submitter;
         this.cluster = cluster;
+    }
+
+    /** Saves a request by guessing that the default partition has no minimum of nodes. If it has one, the servers refuse the job. */
+    public SbatchJob guessingNoMinimum() {
+        guesses = true;
+        return this;
     }
 
     public static Optional<String> annotation(Job job, String key) {
@@ -180,9 +174,9 @@ public final class SbatchJob {
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
         NodeShare share = share();
         JobSpec.Builder spec = scheduling()
-                .setJobClass(choice().jobClass())
-                .setQos(choice().qos())
-                .addAllPools(choice().pools())
+                .setJobClass(named().jobClass())
+                .setQos(named().qos())
+                .addAllPools(named().pools())
                 .addAllPorts(PortOptions.names(options, share, submitter));
         annotations(share)
                 .forEach(
@@ -234,8 +228,13 @@ public final class SbatchJob {
         return choice;
     }
 
+    private PartitionChoice named() {
+        return options.has(JobOption.PARTITION) || options.has(JobOption.QOS) ? choice() : PartitionChoice.DEFAULT;
+    }
+
     private NodeShare share() {
-        return NodeShare.of(options, () -> List.copyOf(nodes().values()), choice().minNodes());
+        int minimum = (guesses || options.has(JobOption.NODES) ? named() : choice()).minNodes();
+        return NodeShare.of(options, () -> List.copyOf(nodes().values()), minimum);
     }
 
     /** Returns the nodes that the job may get. */

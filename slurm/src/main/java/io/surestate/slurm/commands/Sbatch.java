@@ -8,7 +8,6 @@ import io.surestate.command.ExitCode;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.ManifestFiles;
-import io.surestate.command.input.OutputPaths;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.input.Values;
 import io.surestate.command.script.Script;
@@ -67,10 +66,8 @@ final class Sbatch extends SlurmCommand {
         }
         try (Session session = connection.open()) {
             SlurmSubmission submission = new SlurmSubmission(context, session);
-            Job.Builder request = submission.translate(
-                    script, options, commandLine.operands().stream().skip(1).toList(), submitter);
-            OutputPaths.check(request.getSpec(), submitter);
-            Job job = submission.send(request, log);
+            Job job = submission.sendScript(
+                    script, commandLine.operands().stream().skip(1).toList(), submitter, log);
             if (options.has(JobOption.TEST_ONLY)) {
                 return ExitCode.DONE;
             }

@@ -317,7 +317,7 @@ final class Scontrol extends SlurmCommand {
         if (options.has(ScontrolOption.JSON)) {
             SlurmJson.print(
                     "scontrol",
-                    ClusterName.of(status.getMeta(), context.environment()),
+                    ClusterName.of(status::getMeta, context.environment()),
                     "licenses",
                     licenses.stream().map(License::json),
                     context.out());
@@ -365,7 +365,7 @@ final class Scontrol extends SlurmCommand {
     private void printJson(Session session, String key, Stream<SlurmJson> records) {
         SlurmJson.print(
                 "scontrol",
-                ClusterName.of(session.status().getMeta(), context.environment()),
+                ClusterName.of(() -> session.status().getMeta(), context.environment()),
                 key,
                 records,
                 context.out());

@@ -45,7 +45,7 @@ final class Sdiag extends SlurmCommand {
                     status,
                     context.time().instant().atZone(context.caller().zone()));
             if (options.has(SdiagOption.JSON)) {
-                report.json().print("sdiag", ClusterName.of(status.getMeta(), context.environment()), context.out());
+                report.json().print("sdiag", ClusterName.of(status::getMeta, context.environment()), context.out());
             } else {
                 context.out().print(report.text());
             }

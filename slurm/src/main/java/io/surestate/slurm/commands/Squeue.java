@@ -26,6 +26,7 @@ import io.surestate.slurm.job.SlurmState;
 import io.surestate.slurm.job.steps.StepId;
 import io.surestate.slurm.job.steps.StepLookup;
 import io.surestate.slurm.job.steps.StepRow;
+import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
 import io.surestate.slurm.options.SqueueOption;
 import io.surestate.slurm.options.VariableScope;
@@ -87,6 +88,11 @@ final class Squeue extends SlurmCommand {
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
             if (options.has(SqueueOption.FORMAT_BY_NAME)) {
                 cluster.jobs().includeVariables(RequestColumns.VARIABLES);
+            }
+            if (Stream.of(SqueueOption.SORT, SqueueOption.JSON).noneMatch(options::has)
+                    && options.list(SharedOption.USER).stream().noneMatch(user -> user.matches("[0-9]+"))
+                    && JobColumns.areBrief(columns, format.columns())) {
+                cluster.listBriefJobs();
             }
             JobSelection selection = new JobSelection(cluster, options);
             selection.filter().checkNodes();

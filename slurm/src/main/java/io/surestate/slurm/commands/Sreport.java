@@ -64,7 +64,7 @@ final class Sreport extends SlurmCommand {
                 context.time().instant().atZone(context.caller().zone()));
         UsageReport report = new UsageReport(options, request);
         try (Session session = connection.open()) {
-            String cluster = ClusterName.of(session.status().getMeta(), context.environment());
+            String cluster = ClusterName.of(() -> session.status().getMeta(), context.environment());
             options.get(SreportOption.CLUSTER)
                     .or(() -> Optional.ofNullable(request.conditions().get("clusters")))
                     .filter(names ->

@@ -57,7 +57,8 @@ public final class AccountingTable<T> {
         String delimiter =
                 isParsable() ? options.get(SacctOption.DELIMITER.ifDeclared()).orElse("|") : " ";
         return fields.stream()
-                .map(field -> RowFormat.fit(text.apply(field), isParsable() ? 0 : field.width(), "+", field.column()))
+                .map(field -> RowFormat.fit(
+                        new StringBuilder(), text.apply(field), isParsable() ? 0 : field.width(), "+", field.column()))
                 .collect(Collectors.joining(delimiter, "", options.has(SharedOption.PARSABLE2) ? "" : delimiter));
     }
 }

@@ -16,6 +16,8 @@ public final class RowFormat<T> {
     private static final Pattern BY_NAME = Pattern.compile("([^,:]+)(?::(\\.?)([0-9]{0,4})([^,]*))?");
     private static final Set<String> NEVER_TRUNCATED = Set.of("JOBID", "STEPID", "ARRAY_JOB_ID");
 
+    private static final int LINE_CHARS = 128;
+
     private final String prefix;
     private final List<Field<T>> fields;
 
@@ -87,23 +89,26 @@ public final class RowFormat<T> {
     }
 
     private String join(Function<Columns.Column<T>, String> text) {
-        StringBuilder line = new StringBuilder(prefix);
+        StringBuilder line = new StringBuilder(LINE_CHARS).append(prefix);
         for (Field<T> field : fields) {
-            line.append(fit(text.apply(field.column()), field.width(), "", field.column()))
+            fit(line, text.apply(field.column()), field.width(), "", field.column())
                     .append(field.suffix());
         }
         return line.toString();
     }
 
-    /** Pads or truncates. Job ids stay whole: they can be longer than Slurm's, and a part would name another job. */
-    static String fit(String text, int width, String truncationMark, Columns.Column<?> column) {
+    /** Appends a text, padded or truncated. Job ids stay whole: they can be longer than Slurm's, and a part would name another job. */
+    static StringBuilder fit(
+            StringBuilder line, String text, int width, String truncationMark, Columns.Column<?> column) {
         int missing = Math.abs(width) - text.codePointCount(0, text.length());
         if (missing >= 0) {
-            return width < 0 ? text + " ".repeat(missing) : " ".repeat(missing) + text;
+            return width < 0
+                    ? line.append(text).repeat(' ', missing)
+                    : line.repeat(' ', missing).append(text);
         }
         return width == 0 || NEVER_TRUNCATED.contains(column.heading())
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, Math.abs(width) - truncationMark.length()))
-                        + truncationMark;
+                ? line.append(text)
+                : line.append(text, 0, text.offsetByCodePoints(0, Math.abs(width) - truncationMark.length()))
+                        .append(truncationMark);
     }
 }

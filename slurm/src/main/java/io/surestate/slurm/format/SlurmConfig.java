@@ -21,7 +21,7 @@ public final class SlurmConfig {
     public static SortedMap<String, Object> of(ClusterMeta meta, Map<String, String> environment) {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
-        keys.put("ClusterName", ClusterName.of(meta, environment));
+        keys.put("ClusterName", ClusterName.of(() -> meta, environment));
         keys.put("DependencyParameters", "(null)");
         keys.put("EnforcePartLimits", "ANY");
         keys.put("InactiveLimit", "0 sec");

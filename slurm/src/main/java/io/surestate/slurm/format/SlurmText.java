@@ -39,9 +39,12 @@ public final class SlurmText {
 
     /** Formats a duration without leading zeros, as squeue does: {@code 0:05}. */
     public static String shortDuration(long millis) {
+        long seconds = Math.max(0, millis) / 1_000;
+        if (seconds < 3_600) {
+            return seconds / 60 + ":" + twoDigits((int) (seconds % 60));
+        }
         String whole = duration(millis);
-        int start = whole.startsWith("00:") ? "00:".length() : 0;
-        return whole.substring(whole.charAt(start) == '0' ? start + 1 : start);
+        return whole.charAt(0) == '0' ? whole.substring(1) : whole;
     }
 
     /** Formats a local time, or returns {@code absent} for 0. */

@@ -1,5 +1,6 @@
 package io.surestate.slurm.job;
 
+import io.surestate.api.BriefJobs;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.JobFilters;
@@ -21,6 +22,7 @@ import io.surestate.slurm.format.Tres;
 import io.surestate.slurm.options.SacctOption;
 import io.surestate.slurm.options.SharedOption;
 import io.surestate.slurm.options.SlurmOptions;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,9 @@ import java.util.stream.Collectors;
 
 /** Defines the fields of jobs in squeue, sacct and scontrol. */
 public final class JobColumns {
+    /** These are the letters of the fields that a {@linkplain BriefJobs brief job} serves. */
+    public static final String BRIEF_LETTERS = "iAFKjuaPqTtrRNBpDCcmbMlLVSe";
+
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
     private final SlurmTimes times;
@@ -72,6 +77,15 @@ public final class JobColumns {
                 new JobColumns(options, times, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
         RequestColumns.addTo(columns);
         return columns;
+    }
+
+    /** Returns whether brief jobs have all that these fields of squeue show. */
+    public static boolean areBrief(Columns<JobRecord> all, List<Columns.Column<JobRecord>> shown) {
+        Set<Object> brief = BRIEF_LETTERS
+                .chars()
+                .mapToObj(letter -> all.get(Character.toString(letter)).value())
+                .collect(Collectors.toSet());
+        return shown.stream().map(Columns.Column::value).allMatch(brief::contains);
     }
 
     public static Columns<JobRecord> ofAccounting(SlurmOptions options, SlurmTimes times, long nowMillis) {

@@ -133,7 +133,7 @@ public final class JobRecord {
     }
 
     public SlurmState state() {
-        return run.map(JobRun::state).orElseGet(() -> SlurmState.of(job));
+        return run.isPresent() ? run.get().state() : SlurmState.of(job);
     }
 
     /** Returns the {@link #state}, but with Slurm's flag for a special hold. */

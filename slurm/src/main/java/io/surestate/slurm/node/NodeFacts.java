@@ -88,7 +88,7 @@ public final class NodeFacts {
     }
 
     public String clusterName() {
-        return ClusterName.of(meta.get(), environment);
+        return ClusterName.of(meta, environment);
     }
 
     /** Returns whether a node is idle, and in a reservation that has begun. */

@@ -5,6 +5,7 @@ import io.surestate.command.input.Values;
 import io.surestate.command.script.Script;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +28,7 @@ public final class OptionSyntax {
     private final List<Option> declared;
     private final Map<String, Option> byName = new TreeMap<>();
     private final Map<OptionKey, Option> byKey = new HashMap<>();
+    private final Map<VariableScope, Map<String, Option>> byScope = new ConcurrentHashMap<>();
 
     OptionSyntax(CommandName command, List<Option> declared) {
         this.command = command;
@@ -65,10 +68,14 @@ public final class OptionSyntax {
 
     /** Returns the options by the names of their input variables of this scope, in the order of their declarations. */
     public Map<String, Option> variables(VariableScope scope) {
+        return byScope.computeIfAbsent(scope, this::findVariables);
+    }
+
+    private Map<String, Option> findVariables(VariableScope scope) {
         Map<String, Option> byVariable = new LinkedHashMap<>();
         declared.forEach(
                 option -> option.variables(scope, command).forEach(name -> register(byVariable, name, option)));
-        return byVariable;
+        return Collections.unmodifiableMap(byVariable);
     }
 
     /** Returns how the help names the main options, such as {@code -N} and {@code --mem}. */

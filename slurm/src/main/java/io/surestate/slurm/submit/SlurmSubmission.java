@@ -3,8 +3,10 @@ package io.surestate.slurm.submit;
 import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCategory;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SubmitJobRequest;
@@ -18,6 +20,7 @@ import io.surestate.command.Warnings;
 import io.surestate.command.connect.Session;
 import io.surestate.command.follow.JobWaiter;
 import io.surestate.command.input.GeneratedName;
+import io.surestate.command.input.OutputPaths;
 import io.surestate.command.input.Submitter;
 import io.surestate.command.script.Script;
 import io.surestate.slurm.batch.ClusterQueries;
@@ -45,8 +48,27 @@ public final class SlurmSubmission {
         this.cluster = new ClusterQueries(session, context);
     }
 
-    public Job.Builder translate(Script script, SlurmOptions options, List<String> arguments, Submitter submitter) {
-        SbatchJob job = new SbatchJob(script, options, submitter, cluster);
+    /** Submits a batch script. Unless the servers refuse the job, a plain one takes a single request. */
+    public Job sendScript(Script script, List<String> arguments, Submitter submitter, Verbosity log) {
+        Job.Builder job =
+                translate(new SbatchJob(script, log.options(), submitter, cluster).guessingNoMinimum(), arguments);
+        OutputPaths.check(job.getSpec(), submitter);
+        try {
+            return send(job, log);
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_INVALID_ARGUMENT) {
+                throw refused;
+            }
+            JobSpec informed = new SbatchJob(script, log.options(), submitter.withoutWarnings(), cluster)
+                    .spec(arguments, Map.of());
+            if (informed.equals(job.getSpec())) {
+                throw refused;
+            }
+            return send(job.setSpec(informed), log);
+        }
+    }
+
+    private Job.Builder translate(SbatchJob job, List<String> arguments) {
         return Job.newBuilder()
                 .setName(GeneratedName.ofMany(job.name(), context.random()))
                 .setTenant(job.tenant())
@@ -56,7 +78,7 @@ public final class SlurmSubmission {
     /** Translates a job whose caller waits for it. Such a job writes no output files, and must not run twice. */
     public Job.Builder translateAttached(
             Script script, SlurmOptions options, List<String> arguments, Submitter submitter) {
-        Job.Builder job = translate(script, options, arguments, submitter);
+        Job.Builder job = translate(new SbatchJob(script, options, submitter, cluster), arguments);
         for (TaskGroup.Builder group : job.getSpecBuilder().getGroupsBuilderList()) {
             SbatchJob.keepRequest(group.clearOutput().clearError().clearAppendOutput());
         }

@@ -73,6 +73,32 @@ class JobClassesTest {
     }
 
     @Test
+    void aScriptWithoutNodesGetsTheMinimumOfTheDefaultPartitionAndEachWarningOnce(@TempDir Path directory)
+            throws IOException {
+        try (SecuredCluster cluster = new SecuredCluster(directory)) {
+            String alice = cluster.token("alice --role user --tenant vision");
+            run(
+                    cluster,
+                    cluster.bootstrapToken,
+                    "apply -f "
+                            + Files.writeString(
+                                    directory.resolve("c.yaml"),
+                                    "jobclass: {name: wide, default: true, minJob: {nodes: 3}, maxTimeLimit: 1h}"));
+
+            assertThat(cluster.ssctl(alice, "slurm sbatch --hold --exclusive=topo --wrap true")
+                            .err())
+                    .containsOnlyOnce("--exclusive=topo");
+            assertThat(cluster.ssctl(alice, "slurm sbatch --hold -N 2 --wrap true")
+                            .err())
+                    .contains("minJob of class wide");
+            assertThat(cluster.ssctl(alice, "slurm sbatch --hold -t 61 --wrap true")
+                            .err())
+                    .contains("maxTimeLimit of class wide");
+            assertThat(run(cluster, alice, "slurm squeue -h -o %P,%D")).isEqualTo("wide,3");
+        }
+    }
+
+    @Test
     void aLimitHoldsUnderANewLeader(@TempDir Path directory) throws IOException {
         try (SecuredCluster cluster = new SecuredCluster(directory);
                 ProcessCluster agents = ProcessCluster.of(cluster.layout)) {

@@ -235,6 +235,16 @@ class ManyJobsTest {
     }
 
     @Test
+    void aBriefJobHasWhatAQueueShows() {
+        submit("brief", 1);
+
+        assertThat(list(api, of("brief").setSummary(true).setBrief(true).addVariables("KEPT"))
+                        .toString())
+                .contains("slurm/user", "held: true")
+                .doesNotContain("KEPT", "command", "retry");
+    }
+
+    @Test
     void aJobThatWasSubmittedEarlyAndEndedLateIsInTheWindow() {
         String early = submit("window", "long", spec -> {}).getUid();
         long ended = api.cancel(submit("window", "short", spec -> {}).getUid())

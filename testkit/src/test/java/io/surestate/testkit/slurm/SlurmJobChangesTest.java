@@ -2,6 +2,7 @@ package io.surestate.testkit.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.slurm.job.JobColumns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,27 @@ class SlurmJobChangesTest {
                         "ArrayTaskThrottle=2",
                         "1",
                         "a cycle");
+    }
+
+    /** The comment is a field that brief jobs lack, so a format with it gets whole summaries. */
+    @Test
+    void briefJobsShowWhatSummariesShow() throws Exception {
+        assertThat(run("""
+                runs=$(sbatch --parsable -J runs -t 90 --mem 300M -c 1 --comment why --wrap 'sleep 300')
+                until squeue -h -j $runs -o %T | grep -q RUNNING; do sleep 0.5; done
+                ids="$runs $(sbatch --parsable -H -J held -t 2-3 -n 2 --nice=7 --exclusive --wrap true)
+                  $(sbatch --parsable -J array -a 0-5%1 -d afterok:$runs --wrap true)
+                  $(sbatch --parsable -J late --begin now+1hour --deadline now+3hours -t 5 --wrap true)
+                  $(ssctl job run --name plain --hold -- true)"
+                same() { diff <($1 squeue -h -t $2 -n $names -o "$3") <($1 squeue -h -t $2 -n $names -o "$3|%k" | cut -d'|' -f1); }
+                names=runs,held,array,late,plain all=$(sed 's/./%& /g' <<<LETTERS)
+                for who in "" bob; do same "$who" PD "$all"; same "$who" R "${all//%[MLe]/}"; done
+                squeue -h -t PD -n $names -o '%j %t %L'
+                squeue -h -n runs -o '%j %k'
+                scancel $ids
+                """.replace("LETTERS", JobColumns.BRIEF_LETTERS)))
+                .containsExactly(
+                        "held PD 2-03:00:00", "array PD UNLIMITED", "late PD 5:00", "plain PD UNLIMITED", "runs why");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.surestate.server.access.privacy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.surestate.api.SlurmAnnotations;
 import io.surestate.api.field.DeclaredField;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobField;
@@ -10,7 +11,6 @@ import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Keeps the parts of jobs and services that others may see: what they ask for and how far they are. A field of a spec
@@ -18,9 +18,6 @@ import java.util.Set;
  */
 final class PublicFields {
     private static final List<Shown> OF_SPEC = shown(DeclaredField.ofSpec());
-
-    /** Annotations are private, apart from those that squeue shows. */
-    private static final Set<String> ANNOTATIONS = Set.of("slurm/job-name", "slurm/ntasks", "slurm/user");
 
     /** Names a public field. If some of its parts are private, it lists the others. */
     private record Shown(DeclaredField field, Optional<List<Shown>> parts) {}
@@ -58,7 +55,7 @@ final class PublicFields {
         JobSpec.Builder shown = copy(spec, OF_SPEC, JobSpec.newBuilder());
 
         spec.getAnnotationsList().stream()
-                .filter(note -> ANNOTATIONS.contains(note.getKey()))
+                .filter(note -> SlurmAnnotations.PUBLIC.contains(note.getKey()))
                 .forEach(shown::addAnnotations);
         return shown.build();
     }

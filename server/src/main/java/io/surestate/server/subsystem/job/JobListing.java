@@ -37,8 +37,7 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
     }
 
     private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
-        ListJobsResponse page = new JobPage(request, Visibility.current(), api.pages(), start, seals).read();
-        return request.getIncludeWaitReasons() ? waits.addTo(page, start.view().state()) : page;
+        return new JobPage(request, Visibility.current(), api.pages(), start, seals, waits).read();
     }
 
     /** Validates the request, and confines it to the caller's tenant. */

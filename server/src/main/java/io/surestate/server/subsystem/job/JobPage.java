@@ -1,9 +1,11 @@
 package io.surestate.server.subsystem.job;
 
 import com.google.common.base.Suppliers;
+import io.surestate.api.BriefJobs;
 import io.surestate.api.JobFilters;
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobTasks;
@@ -47,12 +49,20 @@ final class JobPage {
     private final Visibility visibility;
     private final Pages pages;
     private final Pages.Start start;
+    private final JobWaits waits;
     private final UnaryOperator<Job> shown;
     private final Supplier<Map<String, NodeState>> silent;
     private final ListJobsResponse.Builder reply = ListJobsResponse.newBuilder().setIndexed(true);
     private long bytes;
 
-    JobPage(ListJobsRequest request, Visibility visibility, Pages pages, Pages.Start start, JobSeals seals) {
+    JobPage(
+            ListJobsRequest request,
+            Visibility visibility,
+            Pages pages,
+            Pages.Start start,
+            JobSeals seals,
+            JobWaits waits) {
+        this.waits = waits;
         this.request = request;
         this.visibility = visibility;
         this.pages = pages;
@@ -60,6 +70,8 @@ final class JobPage {
         JobSummary summary = new JobSummary(Set.copyOf(request.getVariablesList()));
         if (!request.getSummary()) {
             this.shown = UnaryOperator.identity();
+        } else if (request.getBrief()) {
+            this.shown = BriefJobs::of;
         } else if (JobFilters.PUBLIC_VARIABLES.containsAll(summary.variables())) {
             this.shown = summary;
         } else {
@@ -136,21 +148,23 @@ final class JobPage {
             return false;
         }
         Job job = shown.apply(whole);
-        Optional<JobEntry> live = start.view().state().job(job.getUid());
-        JobTasks tasks = request.getIncludeTasks() ? tasks(whole, live) : JobTasks.getDefaultInstance();
+        Supplier<Optional<JobEntry>> live = () -> start.view().state().job(job.getUid());
+        JobTasks tasks = request.getIncludeTasks() ? tasks(whole, live.get()) : JobTasks.getDefaultInstance();
         // A whole job that was read from disk takes heap of its own.
-        bytes += (live.isPresent() || request.getSummary() ? job.getSerializedSize() : HeapSize.of(job))
+        bytes += (request.getSummary() || live.get().isPresent() ? job.getSerializedSize() : HeapSize.of(job))
                 + tasks.getSerializedSize();
         if (reply.getJobsCount() > 0
                 && bytes > (request.getSummary() ? ApiLimits.SUMMARY_PAGE_BYTES_MAX : ApiLimits.PAGE_BYTES_MAX)) {
             return false;
         }
-        boolean mayHaveTasks = live.isPresent() && !JobGates.hasNeverStarted(job);
-        reply.addJobs(job)
-                .addNodeStates(
-                        mayHaveTasks
-                                ? silent.get().getOrDefault(job.getUid(), NodeState.NODE_STATE_UNSPECIFIED)
-                                : NodeState.NODE_STATE_UNSPECIFIED);
+        NodeState node = !JobGates.hasNeverStarted(job) && live.get().isPresent()
+                ? silent.get().getOrDefault(job.getUid(), NodeState.NODE_STATE_UNSPECIFIED)
+                : NodeState.NODE_STATE_UNSPECIFIED;
+        reply.addJobs(job).addNodeStates(node);
+        if (request.getIncludeWaitReasons()) {
+            reply.addWaitReasons(waits.of(start.view().state(), whole, node != NodeState.NODE_STATE_UNSPECIFIED)
+                    .orElse(WaitReasons.NONE));
+        }
         if (request.getIncludeTasks()) {
             reply.addTasks(tasks);
         }

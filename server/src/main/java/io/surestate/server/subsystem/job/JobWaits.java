@@ -4,8 +4,6 @@ import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.ListJobsResponse;
-import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
@@ -42,16 +40,6 @@ record JobWaits(Function<Job, Optional<WaitReason>> queued) {
                 code(WaitCode.WAIT_CODE_TASKS_STOPPING);
             default -> Optional.of(WaitReasons.NONE);
         };
-    }
-
-    /** Adds the reason of each job to a page that was read from this state. */
-    ListJobsResponse addTo(ListJobsResponse page, ClusterState state) {
-        ListJobsResponse.Builder reply = page.toBuilder();
-        for (int i = 0; i < page.getJobsCount(); i++) {
-            boolean silent = page.getNodeStates(i) != NodeState.NODE_STATE_UNSPECIFIED;
-            reply.addWaitReasons(of(state, page.getJobs(i), silent).orElse(WaitReasons.NONE));
-        }
-        return reply.build();
     }
 
     private Optional<WaitReason> pending(ClusterState state, Job job) {

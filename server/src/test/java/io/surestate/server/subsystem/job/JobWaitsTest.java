@@ -3,8 +3,6 @@ package io.surestate.server.subsystem.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.ListJobsResponse;
-import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WaitCode;
@@ -12,6 +10,8 @@ import io.surestate.api.v1.WaitReason;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -104,21 +104,20 @@ class JobWaitsTest {
     }
 
     @Test
-    void aPageGetsOneReasonForEachJob() {
+    void aSilentNodeComesBeforeTheReasonOfTheJobsPhase() {
         LoneServer server = LoneServer.leading();
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 2));
         server.settle();
         Stream.of("first", "second", "third").forEach(name -> server.submit(LoneServer.job(name, 1, 1_000)));
         server.advance(500);
-        ListJobsResponse.Builder page = ListJobsResponse.newBuilder()
-                .addNodeStates(NodeState.NODE_STATE_LOST)
-                .addNodeStates(NodeState.NODE_STATE_UNSPECIFIED)
-                .addNodeStates(NodeState.NODE_STATE_UNSPECIFIED);
-        server.state().jobs().forEach(entry -> page.addJobs(entry.job()));
+        JobWaits waits = new JobWaits(server.core().scheduling()::waitReason);
+        List<WaitReason> reasons = new ArrayList<>();
+        server.state()
+                .jobs()
+                .forEach(entry -> reasons.add(
+                        waits.of(server.state(), entry.job(), reasons.isEmpty()).orElseThrow()));
 
-        assertThat(new JobWaits(server.core().scheduling()::waitReason)
-                        .addTo(page.build(), server.state())
-                        .getWaitReasonsList())
+        assertThat(reasons)
                 .extracting(WaitReason::getCode)
                 .containsExactly(
                         WaitCode.WAIT_CODE_NODE_UNRESPONSIVE,
