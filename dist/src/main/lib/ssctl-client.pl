@@ -6,7 +6,7 @@ use v5.12;
 
 # These are the values of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
 our ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
-our ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF, $REFUSED) = (4, 11, 32, 110, 4096, 1);
+our ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF, $F_GETFL, $O_ACCMODE, $REFUSED) = (4, 11, 32, 110, 4096, 3, 3, 1);
 # The client waits this many seconds for a frame. A slow process gets long, because a new JVM would be slower still and add load.
 our $PATIENCE = 120;
 # A step that has begun looks so many more times for another resident process.
@@ -14,8 +14,8 @@ my $resumptions_left = 30;
 
 # Perl has opened its own files in the places of closed standard descriptors.
 open STDIN, '<', '/dev/null' if "@{[ (stat STDIN)[0, 1] ]}" eq "@{[ (stat __FILE__)[0, 1] ]}";
-open $_, '>', '/dev/null' for grep { !((lstat '/proc/self/fd/' . fileno $_)[2] & 0200) } *STDOUT, *STDERR;
-our $home = $ENV{SURESTATE_HOME} = do { open my $self, '<', __FILE__; readlink('/proc/self/fd/' . fileno $self) =~ s{(/[^/]+){2}\z}{}r };
+open $_, '>', '/dev/null' for grep { !(fcntl($_, $F_GETFL, 0) & $O_ACCMODE) } *STDOUT, *STDERR;
+our $home = $ENV{SURESTATE_HOME} = do { open my $self, '<', __FILE__; readlink('/proc/self/fd/' . fileno $self) // __FILE__ } =~ s{(/[^/]+){2}\z}{}r;
 my $jar = do { opendir my $names, "$home/lib"; "$home/lib/" . (sort grep { /\Asurestate-cli-.*[.]jar\z/ } readdir $names)[-1] };
 our $is_link = __FILE__ !~ /[.]pl\z/;
 our ($place, @arguments) = ($is_link ? ('service', 'slurm', __FILE__ =~ s{.*/}{}sr) : (), @ARGV);
@@ -270,7 +270,7 @@ sub connect_to_service {
 }
 
 binmode $_ for *STDIN, *STDOUT, *STDERR;
-# Only the launcher obeys these settings, reports a directory that is gone, and saves the variables that are not UTF-8.
+# For a link, only the launcher obeys these settings, reports a directory that is gone, and saves the variables that are not UTF-8.
 my $variables = $is_link ? join "\0", %ENV : '';
 run_in_new_jvm() if $is_link && (($ENV{SSCTL_RESIDENT} // 1) . $ENV{SSCTL_OPTS} . $ENV{SSCTL_MAIN} ne '1' || !-d readlink '/proc/self/cwd'
     || !utf8::decode($variables) || $variables =~ /[^\0-\x{D7FF}\x{E000}-\x{10FFFF}]/);
