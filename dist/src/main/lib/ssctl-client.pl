@@ -272,8 +272,8 @@ sub connect_to_service {
 binmode $_ for *STDIN, *STDOUT, *STDERR;
 # For a link, only the launcher obeys these settings, reports a directory that is gone, and saves the variables that are not UTF-8.
 my $variables = $is_link ? join "\0", %ENV : '';
-run_in_new_jvm() if $is_link && (($ENV{SSCTL_RESIDENT} // 1) . $ENV{SSCTL_OPTS} . $ENV{SSCTL_MAIN} ne '1' || !-d readlink '/proc/self/cwd'
-    || !utf8::decode($variables) || $variables =~ /[^\0-\x{D7FF}\x{E000}-\x{10FFFF}]/);
+exec '/bin/sh', "$home/bin/ssctl", @arguments if $is_link && (($ENV{SSCTL_RESIDENT} // 1) . $ENV{SSCTL_OPTS} . $ENV{SSCTL_MAIN} ne '1'
+    || !-d readlink '/proc/self/cwd' || !utf8::decode($variables) || $variables =~ /[^\0-\x{D7FF}\x{E000}-\x{10FFFF}]/);
 require "$home/lib/ssctl-on-demand.pl" if $place ne 'service';
 # The service is asked for every command, since it also prints help and the version. A resident process is started only if needed.
 my $outcome = $< != $> || !-e '/proc/self/ns/net' ? 'own' : $is_step ? plan_step()

@@ -148,7 +148,7 @@ class ResidentIT {
                 "id=$(A=$(printf '\\351') sbatch --parsable -H --wrap true); ssctl job get $id -o json # _41"
             })
     void aSlurmCommandThatSkipsTheLauncherActsAsWithIt(String command, String expected) {
-        assertThat(run(command).output()).contains(expected);
+        assertThat(served(command).output()).contains(expected);
     }
 
     @Test
