@@ -6,6 +6,7 @@ import io.surestate.api.v1.PageRequest;
 import io.surestate.command.Caller;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,7 +59,7 @@ final class PageIterator<R> implements Iterator<R> {
             try {
                 return page.join();
             } catch (CompletionException failed) {
-                Throwables.throwIfUnchecked(failed.getCause());
+                Throwables.throwIfUnchecked(Objects.requireNonNull(failed.getCause()));
                 throw failed;
             }
         };
