@@ -2,20 +2,30 @@ package io.surestate.server;
 
 import io.surestate.server.replication.apply.ApplyLoop;
 import io.surestate.server.thread.ServerThreads;
+import java.util.function.BooleanSupplier;
 
-/** The thread that applies committed entries. */
+/**
+ * The thread that applies committed entries. An entry costs far less in a group than alone, so while nobody waits for them, entries that
+ * closely follow others are collected for a moment.
+ */
 final class ApplyThread {
     private static final long WAIT_MILLIS = 100;
+    private static final long COLLECT_MILLIS = 20;
     private static final long PERIOD_NANOS = 1_000_000_000;
 
     private final ApplyLoop loop;
+    private final BooleanSupplier awaited;
     private final Runnable everySecond;
     private final Thread thread = ServerThreads.named("surestate-apply").newThread(this::run);
     private volatile boolean logClosed;
 
-    /** @param everySecond may wait for the disk, which the leader loop must not */
-    ApplyThread(ApplyLoop loop, Runnable everySecond) {
+    /**
+     * @param awaited tells whether proposers or watchers wait for entries; readers say so themselves
+     * @param everySecond may wait for the disk, which the leader loop must not
+     */
+    ApplyThread(ApplyLoop loop, BooleanSupplier awaited, Runnable everySecond) {
         this.loop = loop;
+        this.awaited = awaited;
         this.everySecond = everySecond;
     }
 
@@ -27,7 +37,9 @@ final class ApplyThread {
         long lastNanos = System.nanoTime();
         while (!logClosed || loop.backlog() > 0) {
             try {
-                loop.awaitWork(WAIT_MILLIS);
+                if (loop.awaitWork(WAIT_MILLIS) && loop.backlog() == 0 && !awaited.getAsBoolean()) {
+                    loop.views().awaitReader(COLLECT_MILLIS);
+                }
             } catch (InterruptedException interrupted) {
                 return;
             }

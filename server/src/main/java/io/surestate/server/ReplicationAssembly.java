@@ -121,7 +121,10 @@ final class ReplicationAssembly implements AutoCloseable {
         membership = new MembershipMonitor(servers, dataDir::voted, threads::fault);
         leaderMonitor = new LeaderMonitor(
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
-        applyThread = new ApplyThread(core.applyLoop(), threads.fatalOnFailure(this::recordCommitIndex));
+        applyThread = new ApplyThread(
+                core.applyLoop(),
+                () -> core.log().leadership().leading() || core.watchFeed().isWatched(),
+                threads.fatalOnFailure(this::recordCommitIndex));
         core.applyLoop().afterApply(this::pollControllersSoon);
         core.applyLoop()
                 .afterApply(entries -> phases.applied(entries, views.newest().term()));

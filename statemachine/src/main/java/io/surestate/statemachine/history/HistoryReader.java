@@ -8,7 +8,9 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.row.IndexRows.Period;
 import io.surestate.statemachine.state.value.JobTerm;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -50,6 +52,9 @@ public interface HistoryReader {
 
     /** The state changes of an allocation, oldest first. */
     List<Allocation> changesOf(String allocation, int limit);
+
+    /** Returns the same for several allocations, by id. Those of about the same age are read in one scan, which costs far less. */
+    Map<String, List<Allocation>> changesOf(Collection<String> allocations, int limit);
 
     /** Ids of the allocations that ever were on a node, the older first, greater than the given one; empty = from the first on. */
     List<String> allocationsOfNode(String node, String after, int limit);

@@ -21,9 +21,14 @@ import io.surestate.statemachine.state.value.JobTerm;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.RowReader;
 import io.surestate.statemachine.store.StateStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -40,6 +45,9 @@ record StoredHistory(
         long revision,
         Predicate<String> isLive)
         implements HistoryReader {
+    /** A new scan costs about as much as passing over this many rows. */
+    private static final int ROWS_PER_SEEK = 16;
+
     @Override
     public boolean retain() {
         return store.retain();
@@ -156,6 +164,42 @@ record StoredHistory(
                 ByteString.EMPTY,
                 collect(changes, Allocation.parser(), limit));
         return List.copyOf(changes);
+    }
+
+    @Override
+    public Map<String, List<Allocation>> changesOf(Collection<String> allocations, int limit) {
+        Map<String, List<Allocation>> changes = new TreeMap<>();
+        allocations.forEach(id -> changes.put(id, new ArrayList<>()));
+        Deque<Map.Entry<ByteString, RowReader.RowVisitor>> wanted = new ArrayDeque<>();
+        changes.forEach((id, found) ->
+                wanted.add(Map.entry(HistoryRows.allocation(id), collect(found, Allocation.parser(), limit))));
+        while (!wanted.isEmpty()) {
+            scanNeighbours(wanted);
+        }
+        return changes;
+    }
+
+    /** Visits the rows with the first prefixes, in their order, and removes each prefix whose rows have ended. */
+    private void scanNeighbours(Deque<Map.Entry<ByteString, RowReader.RowVisitor>> prefixes) {
+        int[] skipped = {0};
+        store.scan(Family.HISTORY, HistoryRows.allocations(), prefixes.element().getKey(), (key, value) -> {
+            while (!prefixes.isEmpty()) {
+                ByteString prefix = prefixes.element().getKey();
+                if (key.startsWith(prefix)) {
+                    skipped[0] = 0;
+                    prefixes.element().getValue().row(key, value);
+                    return true;
+                }
+                if (ByteString.unsignedLexicographicalComparator().compare(key, prefix) < 0) {
+                    return ++skipped[0] < ROWS_PER_SEEK;
+                }
+                prefixes.remove();
+            }
+            return false;
+        });
+        if (skipped[0] < ROWS_PER_SEEK) {
+            prefixes.clear();
+        }
     }
 
     @Override

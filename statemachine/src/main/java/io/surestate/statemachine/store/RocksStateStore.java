@@ -21,7 +21,7 @@ import org.rocksdb.WriteBatch;
 
 /**
  * The store on disk, in RocksDB. Its own write-ahead log is off: the Raft log serves as one, and what is not in a
- * checkpoint is applied again from there.
+ * checkpoint is applied again from there. Small batches are collected, and reach RocksDB together or before the next read.
  *
  * <p>Readers share a lock that closing takes exclusively, because a native handle used after close kills the process.
  */
@@ -29,7 +29,7 @@ public final class RocksStateStore implements StateStore {
     /** Less than a write buffer, so that flushed files never pile up. */
     private static final long BYTES_BEFORE_COMPACTIONS = 8 << 20;
 
-    /** A large batch is encoded in parts, so that it is never on the heap as a whole. */
+    /** Rows are written in parts of this size, so a large batch is never on the heap as a whole. */
     private static final long CHUNK_BYTES = 128 << 10;
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -39,6 +39,9 @@ public final class RocksStateStore implements StateStore {
     private final List<Reader> snapshots = Collections.synchronizedList(new ArrayList<>());
     private final AtomicLong bytesWritten = new AtomicLong();
     private final AtomicBoolean compacting = new AtomicBoolean();
+    /** These rows follow all that RocksDB has. The write lock guards changes, and keeps the rows here until they can be read there. */
+    private volatile @Nullable WriteBatchEncoder unwritten;
+
     private boolean open = true;
 
     private RocksStateStore(RocksHandles handles) {
@@ -69,6 +72,7 @@ public final class RocksStateStore implements StateStore {
     @Override
     public ReadSnapshot snapshot() {
         return reading(() -> {
+            writeCollected();
             Reader snapshot = new Reader(Objects.requireNonNull(handles.db().getSnapshot()));
             snapshots.add(snapshot);
             return snapshot;
@@ -78,33 +82,47 @@ public final class RocksStateStore implements StateStore {
     @Override
     public void write(StoreBatch batch) {
         reading(() -> {
-            WriteBatchEncoder chunk = new WriteBatchEncoder();
-            for (StoreBatch.Write write : batch.writes()) {
-                if (chunk.bytes() >= CHUNK_BYTES) {
-                    writeChunk(chunk.encode());
-                    chunk = new WriteBatchEncoder();
-                }
-                if (write instanceof StoreBatch.Put put) {
-                    chunk.put(handles.familyId(put.family()), put.key(), put.value());
-                } else {
-                    chunk.delete(handles.familyId(write.family()), write.key());
-                }
-            }
-            writeChunk(chunk.encode());
+            batch.writes().forEach(this::collect);
             return true;
         });
     }
 
-    private void writeChunk(byte[] encoded) {
-        try (WriteBatch rows = new WriteBatch(encoded)) {
-            synchronized (writeLock) {
-                handles.db().write(handles.withoutLog(), rows);
+    private void collect(StoreBatch.Write write) {
+        int family = handles.familyId(write.family());
+        ByteString value = write instanceof StoreBatch.Put put ? put.value() : null;
+        synchronized (writeLock) {
+            WriteBatchEncoder rows = Objects.requireNonNullElseGet(unwritten, WriteBatchEncoder::new);
+            unwritten = rows;
+            if (value == null) {
+                rows.delete(family, write.key());
+            } else {
+                rows.put(family, write.key(), value);
             }
-            if (bytesWritten.addAndGet(encoded.length) >= BYTES_BEFORE_COMPACTIONS) {
-                startCompactions();
+            if (rows.bytes() >= CHUNK_BYTES) {
+                writeCollected();
             }
-        } catch (RocksDBException failed) {
-            throw new StoreException("write", failed);
+        }
+    }
+
+    /** After a failure the rows stay, so that no read or checkpoint succeeds without them. */
+    private void writeCollected() {
+        if (unwritten == null) {
+            return;
+        }
+        synchronized (writeLock) {
+            WriteBatchEncoder rows = unwritten;
+            if (rows == null) {
+                return;
+            }
+            try (WriteBatch encoded = new WriteBatch(rows.encode())) {
+                handles.db().write(handles.withoutLog(), encoded);
+                unwritten = null;
+                if (bytesWritten.addAndGet(rows.bytes()) >= BYTES_BEFORE_COMPACTIONS) {
+                    startCompactions();
+                }
+            } catch (RocksDBException failed) {
+                throw new StoreException("write", failed);
+            }
         }
     }
 
@@ -112,6 +130,7 @@ public final class RocksStateStore implements StateStore {
     public PendingCheckpoint beginCheckpoint(Path directory) {
         RocksCheckpoint checkpoint = reading(() -> {
             try {
+                writeCollected();
                 return RocksCheckpoint.begin(handles, writeLock);
             } catch (RocksDBException failed) {
                 throw new StoreException("checkpoint into " + directory, failed);
@@ -175,12 +194,12 @@ public final class RocksStateStore implements StateStore {
 
         @Override
         public Optional<ByteString> get(Family family, ByteString key) {
-            return reading(() -> rows.get(family, key));
+            return read(() -> rows.get(family, key));
         }
 
         @Override
         public void scan(Family family, ByteString prefix, ByteString from, RowVisitor visitor) {
-            reading(() -> {
+            read(() -> {
                 rows.scan(family, prefix, from, visitor);
                 return true;
             });
@@ -188,9 +207,18 @@ public final class RocksStateStore implements StateStore {
 
         @Override
         public void scanBack(Family family, ByteString prefix, ByteString before, RowVisitor visitor) {
-            reading(() -> {
+            read(() -> {
                 rows.scanBack(family, prefix, before, visitor);
                 return true;
+            });
+        }
+
+        private <R> R read(Supplier<R> work) {
+            return reading(() -> {
+                if (rows.snapshot() == null) {
+                    writeCollected();
+                }
+                return work.get();
             });
         }
 

@@ -115,9 +115,11 @@ public final class ApplyLoop implements LogConsumer {
         }
     }
 
-    /** Waits at most that long for work, then applies what is there. For the apply thread. */
-    public void awaitWork(long millis) throws InterruptedException {
-        applyGroup(queue.take(GROUP_ENTRIES_MAX, millis));
+    /** Waits at most that long for work, then applies what is there, and returns whether there was any. For the apply thread. */
+    public boolean awaitWork(long millis) throws InterruptedException {
+        List<Item> group = queue.take(GROUP_ENTRIES_MAX, millis);
+        applyGroup(group);
+        return !group.isEmpty();
     }
 
     /** Applies everything that is there; returns without waiting. For a single-threaded driver. */

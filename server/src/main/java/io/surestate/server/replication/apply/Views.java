@@ -24,9 +24,21 @@ public final class Views {
     /** Completes with the first view of that revision or a later one; whoever calls bounds the wait. */
     public CompletableFuture<StateView> atLeast(long revision) {
         synchronized (lock) {
-            return newest.revision() >= revision
-                    ? CompletableFuture.completedFuture(newest)
-                    : waiting.computeIfAbsent(revision, needed -> new CompletableFuture<>());
+            if (newest.revision() >= revision) {
+                return CompletableFuture.completedFuture(newest);
+            }
+            lock.notifyAll();
+            return waiting.computeIfAbsent(revision, needed -> new CompletableFuture<>());
+        }
+    }
+
+    /** Waits until somebody waits for a newer view, but at most for this positive time. It may return sooner. */
+    @SuppressWarnings("WaitNotInLoop")
+    public void awaitReader(long millis) throws InterruptedException {
+        synchronized (lock) {
+            if (waiting.isEmpty()) {
+                lock.wait(millis);
+            }
         }
     }
 

@@ -9,12 +9,15 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** The queue with its estimates and explanations, tenants and advance reservations. */
 public final class QueueSubsystem implements Subsystem {
     private static final int FORECAST_THREADS = 3;
 
+    private final ServerContext server;
+    private final WarmUp warmUp;
     private final QueueQueries queries;
     private final SchedulingService service;
 
@@ -23,13 +26,18 @@ public final class QueueSubsystem implements Subsystem {
             SchedulingLoop scheduling,
             RemoteJobs remote,
             BiFunction<ClusterState, Job, Job> completeDraft) {
+        this.server = server;
+        ForecastThreads threads = ForecastThreads.of(
+                server.threads().timers("surestate-forecast", FORECAST_THREADS),
+                server.controllers().monotonicNanos());
+        warmUp = new WarmUp(
+                () -> server.controllers().views().newest().state().pending().size(),
+                () -> WarmUp.round(scheduling, threads));
         queries = new QueueQueries(
                 server.controllers(),
                 scheduling,
                 remote,
-                ForecastThreads.of(
-                        server.threads().timers("surestate-forecast", FORECAST_THREADS),
-                        server.controllers().monotonicNanos()),
+                threads,
                 server.threads().worker("surestate-queue", QueueQueries.WAITING_MAX),
                 server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX));
         service = new SchedulingService(server.mutations(), queries, completeDraft, server.api());
@@ -47,5 +55,12 @@ public final class QueueSubsystem implements Subsystem {
     @Override
     public List<Route<?, ?>> routes() {
         return QueueRoutes.all();
+    }
+
+    @Override
+    public void start() {
+        server.threads()
+                .timers("surestate-warm-up", 1)
+                .scheduleWithFixedDelay(warmUp::poll, WarmUp.PAUSE_SECONDS, WarmUp.PAUSE_SECONDS, TimeUnit.SECONDS);
     }
 }

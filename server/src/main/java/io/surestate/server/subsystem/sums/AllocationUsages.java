@@ -78,7 +78,12 @@ public final class AllocationUsages {
                 : of(allocation.getId(), accounts);
     }
 
-    private List<Contribution> ofChanges(List<Allocation> changes, Set<UsageAccount> accounts) {
+    /** Returns the changes of several allocations by id, each for {@link #ofChanges}. */
+    Map<String, List<Allocation>> changesOf(List<String> ids) {
+        return view.history().changesOf(ids, CHANGES_MAX);
+    }
+
+    List<Contribution> ofChanges(List<Allocation> changes, Set<UsageAccount> accounts) {
         List<Contribution> parts = new ArrayList<>();
         if (accounts.contains(UsageAccount.USAGE_ACCOUNT_JOBS)) {
             parts.addAll(ofTask(changes));

@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.sums;
 
+import com.google.common.collect.Lists;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.HistoryMarks;
 import io.surestate.api.v1.UsageAmounts;
@@ -24,6 +26,7 @@ import java.util.function.Consumer;
  */
 public final class UsageSummation {
     private static final int ALLOCATIONS_MAX = 2_000;
+    private static final int ALLOCATIONS_PER_READ = 250;
 
     /** A command takes no further allocation once it has this many days, of up to 2 KiB each. */
     private static final int DAYS_MAX = 200;
@@ -82,13 +85,17 @@ public final class UsageSummation {
     private void addReleased(List<String> released, Set<UsageAccount> accounts, Consumer<String> mark) {
         AllocationUsages usages = new AllocationUsages(view, nowMillis, running -> Optional.empty());
         more |= released.size() == ALLOCATIONS_MAX;
-        for (String position : released) {
-            if (halfHours.size() >= DAYS_MAX) {
-                more = true;
-                break;
+        for (List<String> positions : Lists.partition(released, ALLOCATIONS_PER_READ)) {
+            Map<String, List<Allocation>> changes = usages.changesOf(Lists.transform(positions, IndexRows::idAt));
+            for (String position : positions) {
+                if (halfHours.size() >= DAYS_MAX) {
+                    more = true;
+                    return;
+                }
+                usages.ofChanges(changes.getOrDefault(IndexRows.idAt(position), List.of()), accounts)
+                        .forEach(part -> add(part, Long.MAX_VALUE));
+                mark.accept(position);
             }
-            usages.of(IndexRows.idAt(position), accounts).forEach(part -> add(part, Long.MAX_VALUE));
-            mark.accept(position);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 
 /**
  * A buffer of recent revisions shared by all watchers, bounded in count and bytes. Each watcher has its own cursor; one
@@ -18,7 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class WatchFeed implements ApplyListeners {
     private final NavigableMap<Long, Kept> kept = new ConcurrentSkipListMap<>();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile Runnable listener = () -> {};
+    private volatile BooleanSupplier hasWatchers = () -> false;
     private final Window whole;
     /** Most of the buffer; a cursor outside it is about to be compacted. */
     private final Window safe;
@@ -126,7 +127,7 @@ public final class WatchFeed implements ApplyListeners {
             kept.remove(forgotten);
             whole.drop(oldest);
         }
-        listeners.forEach(Runnable::run);
+        listener.run();
     }
 
     @Override
@@ -137,12 +138,17 @@ public final class WatchFeed implements ApplyListeners {
         kept.clear();
         whole.clear();
         safe.clear();
-        listeners.forEach(Runnable::run);
+        listener.run();
     }
 
-    /** Called after each applied batch, on the apply thread; must not block. */
-    void subscribe(Runnable listener) {
-        listeners.add(listener);
+    /** The listener is called after each applied batch, on the apply thread, and must not block. */
+    void subscribe(Runnable listener, BooleanSupplier hasWatchers) {
+        this.listener = listener;
+        this.hasWatchers = hasWatchers;
+    }
+
+    public boolean isWatched() {
+        return hasWatchers.getAsBoolean();
     }
 
     Mark newest() {

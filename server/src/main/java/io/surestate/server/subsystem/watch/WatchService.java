@@ -50,7 +50,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
         this.lag = lag;
         this.executor = executor;
         this.monotonicNanos = monotonicNanos;
-        feed.subscribe(this::wakeAll);
+        feed.subscribe(this::wakeAll, () -> !running.isEmpty());
     }
 
     /** Sends progress marks, or ends the watches of a server that is blind. It must be called once a second. */
