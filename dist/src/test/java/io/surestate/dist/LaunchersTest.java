@@ -194,9 +194,7 @@ class LaunchersTest {
                 Files.createDirectory(home.resolve("slurm")).resolve(command),
                 LinkOption.NOFOLLOW_LINKS);
 
-        for (String script : List.of("lib/ssctl-client.pl", "lib/ssctl-on-demand.pl")) {
-            Files.copy(Shell.source().resolve("dist/src/main/" + script), home.resolve(script));
-        }
+        Files.copy(Shell.source().resolve("dist/src/main/lib/ssctl-client.pl"), home.resolve("lib/ssctl-client.pl"));
         Stream.of("bin/ssctl", "lib/ssctl-client.pl")
                 .forEach(program -> assertThat(home.resolve(program).toFile().setExecutable(true))
                         .isTrue());

@@ -5,12 +5,15 @@ import io.surestate.server.thread.ServerThreads;
 import java.util.function.BooleanSupplier;
 
 /**
- * The thread that applies committed entries. An entry costs far less in a group than alone, so while nobody waits for them, entries that
- * closely follow others are collected for a moment.
+ * The thread that applies committed entries. An entry costs far less in a group than alone, so under steady load entries are collected for a
+ * moment, unless somebody waits for them.
  */
 final class ApplyThread {
     private static final long WAIT_MILLIS = 100;
     private static final long COLLECT_MILLIS = 20;
+    /** The load is steady after so many groups in a row, each of which came within the time of a collection. */
+    private static final int GROUPS_OF_LOAD = 8;
+
     private static final long PERIOD_NANOS = 1_000_000_000;
 
     private final ApplyLoop loop;
@@ -35,9 +38,11 @@ final class ApplyThread {
 
     private void run() {
         long lastNanos = System.nanoTime();
+        long groups = 0;
         while (!logClosed || loop.backlog() > 0) {
             try {
-                if (loop.awaitWork(WAIT_MILLIS) && loop.backlog() == 0 && !awaited.getAsBoolean()) {
+                groups = loop.awaitWork(groups == 0 ? WAIT_MILLIS : COLLECT_MILLIS) ? groups + 1 : 0;
+                if (groups >= GROUPS_OF_LOAD && loop.backlog() == 0 && !awaited.getAsBoolean()) {
                     loop.views().awaitReader(COLLECT_MILLIS);
                 }
             } catch (InterruptedException interrupted) {

@@ -211,6 +211,29 @@ class ListingsTest {
     }
 
     @Test
+    void theQueueShowsTheTimesOfRestartedJobsWithoutReadingTheirEvents() {
+        job.getJobBuilder().getStatusBuilder().setAttempt(2).setRunStartedMillis(Samples.BIRTH + 60_000);
+        ListJobEventsResponse.Builder events = ListJobEventsResponse.newBuilder();
+        events.addEventsBuilder().setKind(JobEventKind.JOB_EVENT_KIND_STARTED).setTimeMillis(Samples.BIRTH + 5_000);
+        events.addEventsBuilder()
+                .setKind(JobEventKind.JOB_EVENT_KIND_RESTARTING)
+                .setAttempt(2)
+                .setTimeMillis(Samples.BIRTH + 30_000);
+        events.addEventsBuilder().setKind(JobEventKind.JOB_EVENT_KIND_STARTED).setTimeMillis(Samples.BIRTH + 60_000);
+        cluster.replies.put(ListJobEventsRequest.class, events.build());
+
+        String start = printed("squeue -h -o %S");
+        assertThat(printed("squeue")).isNotEmpty();
+        assertThat(cluster.requests).isNotEmpty().noneMatch(ListJobEventsRequest.class::isInstance);
+        assertThat(printed("squeue -h -O RestartCnt,StartTime")).isEqualTo("1 " + start);
+
+        cluster.requests.clear();
+        job.getJobBuilder().getStatusBuilder().clearRunStartedMillis().setPhase(JobPhase.JOB_PHASE_PENDING);
+        assertThat(printed("squeue -h -o %M/%S/%e")).isEqualTo("0:00/N/A/N/A");
+        assertThat(cluster.requests).isNotEmpty().noneMatch(ListJobEventsRequest.class::isInstance);
+    }
+
+    @Test
     void aJobThatWasCancelledWhileHeldIsFoundByItsState() {
         job.getJobBuilder().getSpecBuilder().setHeld(true);
         job.getJobBuilder()

@@ -243,7 +243,7 @@ public final class JobColumns {
                 19,
                 row -> times.at(
                         Math.max(
-                                row.run().startMillis(),
+                                row.times().startMillis(),
                                 expectedStart.applyAsLong(row.job().getUid())),
                         unknown));
         columns.add("Eligible EligibleTime", "ELIGIBLE_TIME", 19, row -> times.at(row.eligibleMillis(), unknown));
@@ -264,13 +264,13 @@ public final class JobColumns {
                 row -> times.at(
                         row.state() == SlurmState.RUNNING && limit(row) > 0
                                 ? now.getAsLong() + limit(row) - row.elapsedMillis(now.getAsLong())
-                                : row.run().endMillis(),
+                                : row.times().endMillis(),
                         unknown));
     }
 
     /** As in Slurm, that of a run which has ended is the difference of the times that are printed, unless the clock was stepped. */
     private long elapsed(JobRecord row) {
-        JobRun run = row.run();
+        JobRun run = row.times();
         return run.startMillis() == 0 || run.endMillis() == 0 || run.clockStepMillis() != 0
                 ? row.elapsedMillis(now.getAsLong())
                 : Math.max(0, run.endMillis() / 1_000 - run.startMillis() / 1_000) * 1_000;

@@ -178,6 +178,16 @@ public final class JobRecord {
         return run.orElseThrow();
     }
 
+    /** Returns a run with the start and end of {@link #run}. The status tells those of most live jobs, which saves a request for their events. */
+    JobRun times() {
+        JobStatus status = job.getStatus();
+        boolean told = state() == SlurmState.PENDING
+                || (!state().isFinal() && status.getRunStartedMillis() >= Math.max(1, status.getStartedMillis()));
+        return run.isEmpty() && indices.isEmpty() && told
+                ? JobRun.of(job, List.of()).getLast()
+                : run();
+    }
+
     private boolean isEarlierRun() {
         return run.filter(known -> !known.isLast()).isPresent();
     }
@@ -218,7 +228,7 @@ public final class JobRecord {
     }
 
     public long elapsedMillis(long nowMillis) {
-        return run().elapsedMillis(nowMillis);
+        return times().elapsedMillis(nowMillis);
     }
 
     /** Returns the exit code as {@code CODE:SIGNAL}. */

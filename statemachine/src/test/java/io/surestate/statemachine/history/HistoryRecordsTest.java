@@ -14,13 +14,18 @@ import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
 import io.surestate.statemachine.row.IndexRows;
+import io.surestate.statemachine.state.value.Ids;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +77,27 @@ class HistoryRecordsTest {
         assertThat(history().changesOf(released.id(), 100)).isEmpty();
         assertThat(history().allocationsOfNode("n1", "", 100)).hasSize(1);
         assertThat(history().allocationsOfJob(job, "", 100)).hasSize(1);
+    }
+
+    @Test
+    void allocationsThatAreReadTogetherHaveTheChangesOfEachAlone() {
+        for (int i = 0; i < 60; i++) {
+            cluster.run(Plans.commit(Plans.named("a-" + i, Plans.on(cluster, "n1", Plans.core(3, 1_000)))));
+            cluster.run(Plans.release("a-" + i));
+        }
+        List<String> ids = new ArrayList<>(history().allocations("", 100));
+        assertThat(ids).hasSize(60);
+        ids.addAll(List.of(Ids.of(0, 0), Ids.after(ids.get(30)), Ids.last(1_000_000)));
+
+        Random random = new Random(1);
+        for (int count = 0; count <= ids.size(); count++) {
+            Collections.shuffle(ids, random);
+            List<String> some = ids.subList(0, count);
+            int limit = 1 + random.nextInt(3);
+            assertThat(history().changesOf(some, limit))
+                    .isEqualTo(some.stream()
+                            .collect(Collectors.toMap(id -> id, id -> history().changesOf(id, limit))));
+        }
     }
 
     @Test

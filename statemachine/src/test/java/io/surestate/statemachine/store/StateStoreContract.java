@@ -11,6 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +162,41 @@ abstract class StateStoreContract {
         assertThatThrownBy(() -> scan("", "")).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> put("a", "1")).isInstanceOf(IllegalStateException.class);
         store.close();
+    }
+
+    @Test
+    void aSnapshotHasAllThatWasWrittenBeforeItAndNothingLater() {
+        put("a", "1");
+        try (StateStore.ReadSnapshot snapshot = store.snapshot()) {
+            put("a", "2");
+            assertThat(snapshot.get(Family.LIVE, key("a"))).contains(key("1"));
+            assertThat(store.get(Family.LIVE, key("a"))).contains(key("2"));
+            assertThat(snapshot.get(Family.LIVE, key("a"))).contains(key("1"));
+        }
+    }
+
+    @Test
+    void otherThreadsReadWhatWasWrittenBeforeTheyBegan() {
+        AtomicInteger written = new AtomicInteger();
+        put("k0", "");
+        Runnable reader = () -> {
+            int last;
+            do {
+                last = written.get();
+                assertThat(store.get(Family.LIVE, key("k" + last)))
+                        .as("row %d", last)
+                        .isPresent();
+            } while (last < 5_000);
+        };
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            var readers = CompletableFuture.allOf(
+                    CompletableFuture.runAsync(reader, threads), CompletableFuture.runAsync(reader, threads));
+            for (int row = 1; row <= 5_000; row++) {
+                put("k" + row, "");
+                written.set(row);
+            }
+            readers.join();
+        }
     }
 
     private void put(String... keysAndValues) {

@@ -1,6 +1,7 @@
 package io.surestate.server.replication.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.surestate.server.subsystem.watch.WatchFeed;
 import io.surestate.statemachine.AppliedEntry;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ApplyLoopTest {
@@ -125,5 +127,23 @@ class ApplyLoopTest {
         loop.committed(CommittedEntry.empty(1, 2));
         loop.drain();
         assertThat(waiting.join().revision()).isEqualTo(2);
+    }
+
+    @Test
+    @Timeout(60)
+    void aReaderEndsTheWaitInWhichEntriesAreCollected() throws InterruptedException {
+        loop.restore(Optional.empty());
+        Thread collecting = Thread.ofPlatform()
+                .start(() ->
+                        assertThatNoException().isThrownBy(() -> loop.views().awaitReader(Long.MAX_VALUE)));
+        while (collecting.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+
+        CompletableFuture<StateView> reader = loop.views().atLeast(1);
+
+        collecting.join();
+        loop.views().awaitReader(Long.MAX_VALUE);
+        assertThat(reader).isNotDone();
     }
 }
