@@ -32,7 +32,8 @@ public final class QueueSubsystem implements Subsystem {
                 server.controllers().monotonicNanos());
         warmUp = new WarmUp(
                 () -> server.controllers().views().newest().state().pending().size(),
-                () -> WarmUp.round(scheduling, threads));
+                server.controllers().currentTerm(),
+                goOn -> WarmUp.round(scheduling, threads, goOn));
         queries = new QueueQueries(
                 server.controllers(),
                 scheduling,

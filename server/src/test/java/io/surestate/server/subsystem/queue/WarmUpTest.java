@@ -6,6 +6,8 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.estimate.QueueForecast;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +25,7 @@ class WarmUpTest {
 
     @Test
     void roundsRunOnlyUntilTheCodeIsWarmAndAgainWhenTheQueueHasDoubled() {
-        WarmUp warmUp = new WarmUp(jobs::get, rounds::incrementAndGet);
+        WarmUp warmUp = new WarmUp(jobs::get, () -> 0, goOn -> rounds.incrementAndGet());
 
         assertThat(roundsWith(warmUp, WarmUp.JOBS_MIN - 1)).isZero();
         assertThat(roundsWith(warmUp, 1_000)).isEqualTo(WarmUp.ROUNDS);
@@ -32,8 +34,25 @@ class WarmUpTest {
     }
 
     @Test
+    void anElectionEndsARoundAndPostponesTheNext() {
+        AtomicInteger term = new AtomicInteger();
+        List<Boolean> wentOn = new ArrayList<>();
+        WarmUp warmUp = new WarmUp(() -> 1_000, term::get, goOn -> {
+            wentOn.add(goOn.getAsBoolean());
+            term.incrementAndGet();
+            wentOn.add(goOn.getAsBoolean());
+        });
+
+        warmUp.poll();
+        warmUp.poll();
+        assertThat(wentOn).containsExactly(true, false);
+        warmUp.poll();
+        assertThat(wentOn).hasSize(4);
+    }
+
+    @Test
     void aRoundThatFailsDoesNotStopTheServer() {
-        WarmUp warmUp = new WarmUp(jobs::get, () -> {
+        WarmUp warmUp = new WarmUp(jobs::get, () -> 0, goOn -> {
             throw new IllegalStateException("round " + rounds.incrementAndGet());
         });
 

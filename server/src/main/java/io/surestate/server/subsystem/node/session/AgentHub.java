@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  *       with each new leader.
  * </ul>
  *
- * <p>A stream begins with {@link #hello}, which proposes the node's registration in its turn. Once that is applied, the agent gets
+ * <p>A stream begins with {@link #hello}, which proposes the node's registration. Once that is applied, the agent gets
  * its epoch and its tasks. Each {@link #heartbeat} waits for the next read-index round, and is answered with a lease. A
  * {@link #report} becomes a log command, and is acknowledged only after it was applied. A closed stream proves nothing:
  * {@code FailureDetector} goes by missed heartbeats alone.
@@ -88,8 +88,8 @@ public final class AgentHub implements Controller {
 
     /** Nodes that are not ready and whose registration is in flight: the state may show it before its answer arrives. */
     private final Set<String> joining = new HashSet<>();
-
-    private final Registrations registrations = new Registrations();
+    /** These streams have a registration in flight. */
+    private final IdentityHashMap<AgentLink, Hello> registering = new IdentityHashMap<>();
     /** Heartbeats for which no read-index round has begun. */
     private final List<Beat> beats = new ArrayList<>();
 
@@ -182,7 +182,7 @@ public final class AgentHub implements Controller {
         heardNanos.clear();
         suspicions.clear();
         joining.clear();
-        registrations.clear().forEach(link -> link.refuse(notLeader.get()));
+        registering.clear();
         beats.clear();
         telemetry.forget();
         refusedAgents.forget();
@@ -208,29 +208,20 @@ public final class AgentHub implements Controller {
             link.refuse(notLeader.get());
             return;
         }
-        registrations.add(link, hello);
-        registerWaiting();
-    }
-
-    private void registerWaiting() {
-        for (var next = registrations.next(); next.isPresent(); next = registrations.next()) {
-            try {
-                register(next.get().getKey(), next.get().getValue());
-            } catch (Refused refused) {
-                registrations.finished(next.get().getKey());
-                refuse(next.get().getKey(), next.get().getValue(), refused);
-            }
+        try {
+            NodeAdmission.check(hello);
+        } catch (Refused refused) {
+            refuse(link, hello, refused);
+            return;
         }
-    }
-
-    private void register(AgentLink link, Hello hello) {
-        NodeAdmission.check(hello);
         AgentSession present = sessions.get(hello.getNodeName());
         if (present != null && !present.incarnation().equals(hello.getIncarnation()) && alive(present)) {
-            throw Refused.of(
+            Refused held = Refused.of(
                     ErrorCode.ERROR_CODE_NODE_CONFLICT,
                     "node: " + hello.getNodeName() + " is held by another live agent (expected: one agent per node; "
                             + "give this one another nodeName and dataDir, or stop the other)");
+            refuse(link, hello, held);
+            return;
         }
         Envelope.Builder command =
                 Envelope.newBuilder().setRegisterNode(RegisterNode.newBuilder().setHello(stored.of(hello)));
@@ -241,11 +232,11 @@ public final class AgentHub implements Controller {
                 .isEmpty()) {
             joining.add(hello.getNodeName());
         }
+        registering.put(link, hello);
         proposals.propose(command, (outcome, failure) -> {
             joining.remove(hello.getNodeName());
-            registrations.finished(link);
+            registering.remove(link);
             registered(link, hello, outcome, failure);
-            registerWaiting();
         });
     }
 
@@ -350,8 +341,7 @@ public final class AgentHub implements Controller {
     public void heartbeat(AgentLink link, Heartbeat heartbeat) {
         Optional<AgentSession> found = of(link);
         if (found.isEmpty()) {
-            registrations
-                    .helloOf(link)
+            Optional.ofNullable(registering.get(link))
                     .filter(leases::mayRenewWithoutSession)
                     .ifPresent(hello -> recordContact(hello.getNodeName()));
             return;
@@ -479,7 +469,6 @@ public final class AgentHub implements Controller {
 
     /** The stream closed; failure detection goes by heartbeats alone. */
     public void closed(AgentLink link) {
-        registrations.withdraw(link);
         of(link).ifPresent(session -> {
             sessions.remove(session.node(), session);
             byLink.remove(link);

@@ -740,43 +740,4 @@ class AgentHubTest {
         stalled.reading = true;
         assertThat(window.acquire(new Heard(), 100_000)).isTrue();
     }
-
-    /** Returns the streams of more agents than may register at once, whose hellos have just arrived. */
-    private List<Heard> crowd() {
-        List<Heard> links = new ArrayList<>();
-        for (int node = 0; node < 2 * Registrations.IN_FLIGHT_MAX + 1; node++) {
-            links.add(new Heard());
-            hub.hello(links.getLast(), LoneServer.hello("crowd-" + node, "i", 4));
-        }
-        return links;
-    }
-
-    @Test
-    void manyAgentsRegisterInTurnsAndOneThatLeftMeanwhileDoesNot() {
-        List<Heard> links = crowd();
-        Heard invalid = new Heard();
-        hub.hello(invalid, LoneServer.hello("no name", "i", 4));
-        Heard left = links.removeLast();
-        hub.closed(left);
-        links.add(new Heard());
-        hub.hello(links.getLast(), LoneServer.hello("last", "i", 4));
-        assertThat(server.core().commit().pending()).isEqualTo(Registrations.IN_FLIGHT_MAX);
-
-        server.settle();
-
-        assertThat(links).allSatisfy(link -> assertThat(link.timesPlaced()).isPositive());
-        assertThat(server.state().nodes()).hasSameSizeAs(links);
-        assertThat(invalid.refusals).hasSize(1);
-        assertThat(left.messages).isEmpty();
-    }
-
-    @Test
-    void agentsThatWaitForTheirTurnAreSentAwayWhenTheTermEnds() {
-        List<Heard> links = crowd();
-
-        hub.end();
-
-        assertThat(links.subList(Registrations.IN_FLIGHT_MAX, links.size()))
-                .allSatisfy(link -> assertThat(link.refusals).hasSize(1));
-    }
 }
