@@ -27,18 +27,15 @@ public final class QueueSubsystem implements Subsystem {
             RemoteJobs remote,
             BiFunction<ClusterState, Job, Job> completeDraft) {
         this.server = server;
-        ForecastThreads threads = ForecastThreads.of(
-                server.threads().timers("surestate-forecast", FORECAST_THREADS),
-                server.controllers().monotonicNanos());
         warmUp = new WarmUp(
-                () -> server.controllers().views().newest().state().pending().size(),
-                server.controllers().currentTerm(),
-                goOn -> WarmUp.round(scheduling, threads, goOn));
+                () -> server.controllers().views().newest().state().pending().size(), scheduling::dryRun);
         queries = new QueueQueries(
                 server.controllers(),
                 scheduling,
                 remote,
-                threads,
+                ForecastThreads.of(
+                        server.threads().timers("surestate-forecast", FORECAST_THREADS),
+                        server.controllers().monotonicNanos()),
                 server.threads().worker("surestate-queue", QueueQueries.WAITING_MAX),
                 server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX));
         service = new SchedulingService(server.mutations(), queries, completeDraft, server.api());
@@ -62,6 +59,14 @@ public final class QueueSubsystem implements Subsystem {
     public void start() {
         server.threads()
                 .timers("surestate-warm-up", 1)
-                .scheduleWithFixedDelay(warmUp::poll, WarmUp.PAUSE_SECONDS, WarmUp.PAUSE_SECONDS, TimeUnit.SECONDS);
+                .scheduleWithFixedDelay(
+                        () -> {
+                            if (!server.log().leadership().leading()) {
+                                warmUp.poll();
+                            }
+                        },
+                        WarmUp.PAUSE_SECONDS,
+                        WarmUp.PAUSE_SECONDS,
+                        TimeUnit.SECONDS);
     }
 }

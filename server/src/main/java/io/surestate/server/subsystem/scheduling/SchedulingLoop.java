@@ -227,12 +227,15 @@ public final class SchedulingLoop implements Controller {
                 .thenCompose(present -> CompletableFuture.supplyAsync(() -> present.read(read), planner::betweenRuns));
     }
 
-    /** Loads a queue of its own from the newest state, runs a pass whose plan is dropped, and reads it. Any thread of any server may call this. */
-    public QueueSnapshot dryRun(Function<ClusterQueue, QueueSnapshot> read) {
-        QueueWorker own = new QueueWorker(
-                at, new SchedulerCounters(at.monotonicNanos()), SetAsideJobs.lackingKeys(missingKey), failure -> {});
-        var _ = own.run(state -> NodeSignals.NONE);
-        return own.read(read);
+    /** Returns the plan of a pass on a queue of its own, without proposing it. Any thread of any server may call this. */
+    public Optional<Plan> dryRun() {
+        return new QueueWorker(
+                        at,
+                        new SchedulerCounters(at.monotonicNanos()),
+                        SetAsideJobs.lackingKeys(missingKey),
+                        failure -> {})
+                .run(state -> NodeSignals.NONE)
+                .plan();
     }
 
     /** Returns the queue as of its last pass, if this server leads. Any thread may call this. */

@@ -2,12 +2,9 @@ package io.surestate.server.subsystem.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.scheduler.cluster.QueueSnapshot;
-import io.surestate.scheduler.estimate.QueueForecast;
+import io.surestate.api.v1.Plan;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +22,7 @@ class WarmUpTest {
 
     @Test
     void roundsRunOnlyUntilTheCodeIsWarmAndAgainWhenTheQueueHasDoubled() {
-        WarmUp warmUp = new WarmUp(jobs::get, () -> 0, goOn -> rounds.incrementAndGet());
+        WarmUp warmUp = new WarmUp(jobs::get, rounds::incrementAndGet);
 
         assertThat(roundsWith(warmUp, WarmUp.JOBS_MIN - 1)).isZero();
         assertThat(roundsWith(warmUp, 1_000)).isEqualTo(WarmUp.ROUNDS);
@@ -34,25 +31,8 @@ class WarmUpTest {
     }
 
     @Test
-    void anElectionEndsARoundAndPostponesTheNext() {
-        AtomicInteger term = new AtomicInteger();
-        List<Boolean> wentOn = new ArrayList<>();
-        WarmUp warmUp = new WarmUp(() -> 1_000, term::get, goOn -> {
-            wentOn.add(goOn.getAsBoolean());
-            term.incrementAndGet();
-            wentOn.add(goOn.getAsBoolean());
-        });
-
-        warmUp.poll();
-        warmUp.poll();
-        assertThat(wentOn).containsExactly(true, false);
-        warmUp.poll();
-        assertThat(wentOn).hasSize(4);
-    }
-
-    @Test
     void aRoundThatFailsDoesNotStopTheServer() {
-        WarmUp warmUp = new WarmUp(jobs::get, () -> 0, goOn -> {
+        WarmUp warmUp = new WarmUp(jobs::get, () -> {
             throw new IllegalStateException("round " + rounds.incrementAndGet());
         });
 
@@ -60,7 +40,7 @@ class WarmUpTest {
     }
 
     @Test
-    void aDryRunSeesTheQueueAndChangesNothing() {
+    void aDryRunPlansAndChangesNothing() {
         LoneServer server = LoneServer.leading();
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 1));
         server.settle();
@@ -70,12 +50,10 @@ class WarmUpTest {
         long revision = server.state().revision();
         long passes = server.core().scheduling().statistics().getPasses();
 
-        QueueSnapshot snapshot = server.core().scheduling().dryRun(QueueForecast::snapshot);
+        Plan plan = server.core().scheduling().dryRun().orElseThrow();
         server.settle();
 
-        assertThat(snapshot.first())
-                .extracting(position -> position.job().getName())
-                .containsExactly("waits");
+        assertThat(plan.getGangsList()).hasSize(1);
         assertThat(server.state().revision()).isEqualTo(revision);
         assertThat(server.core().scheduling().statistics().getPasses()).isEqualTo(passes);
     }
