@@ -179,9 +179,10 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
+    /** A call that has ended may have dropped its reply, which gRPC would log as an internal error. */
     @Override
     public synchronized void close(Status status, Metadata trailers) {
-        if (!refused) {
+        if (!refused && !ended) {
             super.close(status, trailers);
         }
     }
