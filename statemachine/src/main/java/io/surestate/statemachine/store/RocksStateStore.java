@@ -82,22 +82,28 @@ public final class RocksStateStore implements StateStore {
     @Override
     public void write(StoreBatch batch) {
         reading(() -> {
-            batch.writes().forEach(this::collect);
+            WriteBatchEncoder chunk = new WriteBatchEncoder();
+            for (StoreBatch.Write write : batch.writes()) {
+                if (chunk.bytes() >= CHUNK_BYTES) {
+                    collect(chunk);
+                    chunk = new WriteBatchEncoder();
+                }
+                if (write instanceof StoreBatch.Put put) {
+                    chunk.put(handles.familyId(put.family()), put.key(), put.value());
+                } else {
+                    chunk.delete(handles.familyId(write.family()), write.key());
+                }
+            }
+            collect(chunk);
             return true;
         });
     }
 
-    private void collect(StoreBatch.Write write) {
-        int family = handles.familyId(write.family());
-        ByteString value = write instanceof StoreBatch.Put put ? put.value() : null;
+    private void collect(WriteBatchEncoder chunk) {
         synchronized (writeLock) {
             WriteBatchEncoder rows = Objects.requireNonNullElseGet(unwritten, WriteBatchEncoder::new);
+            rows.addAll(chunk);
             unwritten = rows;
-            if (value == null) {
-                rows.delete(family, write.key());
-            } else {
-                rows.put(family, write.key(), value);
-            }
             if (rows.bytes() >= CHUNK_BYTES) {
                 writeCollected();
             }

@@ -32,6 +32,11 @@ final class WriteBatchEncoder {
         add(new Row(DELETE_IN_FAMILY, familyId, key, ByteString.EMPTY));
     }
 
+    void addAll(WriteBatchEncoder later) {
+        rows.addAll(later.rows);
+        bytes += later.bytes - HEADER_BYTES;
+    }
+
     private void add(Row row) {
         rows.add(row);
         bytes += Byte.BYTES
