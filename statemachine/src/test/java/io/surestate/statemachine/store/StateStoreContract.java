@@ -189,13 +189,14 @@ abstract class StateStoreContract {
             } while (last < 5_000);
         };
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            var readers = CompletableFuture.allOf(
-                    CompletableFuture.runAsync(reader, threads), CompletableFuture.runAsync(reader, threads));
+            CompletableFuture<Void> first = CompletableFuture.runAsync(reader, threads);
+            CompletableFuture<Void> second = CompletableFuture.runAsync(reader, threads);
             for (int row = 1; row <= 5_000; row++) {
                 put("k" + row, "");
                 written.set(row);
             }
-            readers.join();
+            first.join();
+            second.join();
         }
     }
 
