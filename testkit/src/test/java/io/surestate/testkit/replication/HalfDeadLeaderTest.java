@@ -86,7 +86,9 @@ class HalfDeadLeaderTest {
         api = new Api(layout.endpoints(), layout.admin(), Duration.ofSeconds(10));
         cluster.startAgent(AGENT, "0", "1Gi");
         await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
-        api.submit(Api.checkpointedJob("train", 1, "sleep 3600", "UNUSED", ""));
+        try (Api patient = new Api(layout.endpoints(), layout.admin(), SOON)) {
+            patient.submit(Api.checkpointedJob("train", 1, "sleep 3600", "UNUSED", ""));
+        }
         await().atMost(SOON)
                 .until(() -> api.job("train").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING);
     }
