@@ -41,6 +41,7 @@ final class ServedClasses {
     private static final Pattern BEHIND_THE_CALLER = Pattern.compile("io\\.surestate\\.("
             + String.join(
                     "|",
+                    "cli.doctor.Bundle",
                     "cli.job.submit.InteractiveRun",
                     "cli.upload.Uploads",
                     "command.Caller",

@@ -11,6 +11,7 @@ import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.cli.resource.ResourceFiles;
+import io.surestate.command.Caller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -96,7 +97,8 @@ class SlurmImportTest {
     }
 
     private ConfigResource imported(String path) {
-        return ResourceFiles.read(List.of(directory.resolve("site").toString()), InputStream.nullInputStream(), "")
+        return ResourceFiles.read(
+                        List.of(directory.resolve("site").toString()), Caller.SELF, InputStream.nullInputStream(), "")
                 .stream()
                 .filter(one -> ConfigResources.path(one).equals(path))
                 .findFirst()

@@ -1,14 +1,18 @@
 package io.surestate.cli.doctor;
 
 import com.google.protobuf.Message;
+import io.surestate.api.Names;
 import io.surestate.api.Redaction;
 import io.surestate.api.v1.ServerDiagnostics;
 import io.surestate.client.SurestateException;
+import io.surestate.command.Caller;
+import io.surestate.command.CliException;
 import io.surestate.command.connect.Session;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
@@ -108,6 +112,18 @@ final class Bundle {
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(partial);
+        }
+    }
+
+    /** A command calls this first, since only the caller's own process can write the file and read the journal. */
+    static void requireWritable(Caller caller, Path file) {
+        caller.requireOwnProcess();
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        if (file.toString().equals("-")
+                || Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                || !Files.isDirectory(directory)
+                || !Files.isWritable(directory)) {
+            throw CliException.usage(Names.message("--bundle", file.toString(), "a new file in a writable directory"));
         }
     }
 }

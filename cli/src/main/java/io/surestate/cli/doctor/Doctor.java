@@ -1,6 +1,5 @@
 package io.surestate.cli.doctor;
 
-import io.surestate.api.Names;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
@@ -9,8 +8,6 @@ import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.output.OutputOption;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +46,7 @@ public final class Doctor extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        bundle.ifPresent(Doctor::requireWritable);
+        bundle.ifPresent(file -> Bundle.requireWritable(context.caller(), file));
         Observations seen = Observations.read(session, context.time());
         List<Finding> findings = Stream.of(
                         ClusterChecks.of(seen),
@@ -65,16 +62,6 @@ public final class Doctor extends ClusterCommand {
         return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR)
                 ? ExitCode.REFUSED
                 : ExitCode.DONE;
-    }
-
-    private static void requireWritable(Path file) {
-        Path directory = file.toAbsolutePath().resolveSibling(".");
-        if (file.toString().equals("-")
-                || Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-                || !Files.isDirectory(directory)
-                || !Files.isWritable(directory)) {
-            throw CliException.usage(Names.message("--bundle", file.toString(), "a new file in a writable directory"));
-        }
     }
 
     private void writeBundle(Path file, Session session, Observations seen, String findings) {

@@ -39,6 +39,7 @@ public final class MaintenanceShow extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         if (wait) {
+            context.caller().requireOwnProcess();
             String awaited =
                     name.orElseThrow(() -> CliException.usage("NAME: missing (expected: the maintenance to wait for)"));
             new MaintenanceWait(context, new MaintenanceCalls(session, awaited)).run();

@@ -44,6 +44,9 @@ public final class NodeTop extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        if (watch) {
+            context.caller().attach();
+        }
         show(session);
         while (watch && !Thread.currentThread().isInterrupted()) {
             context.pause().sleep(REST);

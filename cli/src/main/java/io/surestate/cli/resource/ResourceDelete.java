@@ -72,7 +72,7 @@ public final class ResourceDelete extends ClusterCommand {
                 .addAllResources(
                         files.isEmpty()
                                 ? ObjectNames.references(words)
-                                : ResourceFiles.read(files, context.in(), session.tenant()).stream()
+                                : ResourceFiles.read(files, context.caller(), context.in(), session.tenant()).stream()
                                         .map(ResourceDelete::reference)
                                         .toList())
                 .setIgnoreMissing(ignoreMissing);

@@ -11,6 +11,7 @@ import io.surestate.cli.upload.Uploads;
 import io.surestate.command.Caller;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
+import io.surestate.command.FileStatus;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.ManifestDirectory;
 import io.surestate.command.input.ManifestFiles;
@@ -20,7 +21,6 @@ import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ public final class ResourceFiles {
     private ResourceFiles() {}
 
     /** Returns the objects without any patch of the settings. A service that names no tenant gets {@code tenant}, which may be empty. */
-    public static List<ConfigResource> read(List<String> names, InputStream in, String tenant) {
-        return withKeys(names, in, tenant, (file, service) -> service).stream()
+    public static List<ConfigResource> read(List<String> names, Caller caller, InputStream in, String tenant) {
+        return withKeys(names, caller, in, tenant, (file, service) -> service).stream()
                 .filter(one -> !one.isPatch())
                 .map(FileResource::resource)
                 .toList();
@@ -47,23 +47,30 @@ public final class ResourceFiles {
     /** Returns all objects, each with the keys that its file sets. Unless it only checks, it sends the directories that services name. */
     static List<FileResource> withKeys(List<String> names, CliContext context, Session session, boolean checkOnly) {
         Uploads uploads = new Uploads(session, Submitter.of(context, "ssctl"), true, List.of());
-        return withKeys(names, context.in(), session.tenant(), (file, service) -> {
+        return withKeys(names, context.caller(), context.in(), session.tenant(), (file, service) -> {
             JobSpec template = Uploads.besideFile(service.getTemplate(), file, context.caller());
-            return Uploads.namesDirectory(template)
-                    ? service.toBuilder()
-                            .setTemplate(uploads.resolve(template, service.getTenant(), checkOnly))
-                            .build()
-                    : service;
+            if (!Uploads.namesDirectory(template)) {
+                return service;
+            }
+            // After its first upload, the command could not start over for a later one with many files.
+            context.caller().requireOwnProcess();
+            return service.toBuilder()
+                    .setTemplate(uploads.resolve(template, service.getTenant(), checkOnly))
+                    .build();
         });
     }
 
     private static List<FileResource> withKeys(
-            List<String> names, InputStream in, String tenant, BiFunction<String, Service, Service> completion) {
+            List<String> names,
+            Caller caller,
+            InputStream in,
+            String tenant,
+            BiFunction<String, Service, Service> completion) {
         Map<String, String> sources = new HashMap<>();
         List<FileResource> all = new ArrayList<>();
-        for (String file : names.stream().flatMap(ResourceFiles::files).toList()) {
+        for (String file : names.stream().flatMap(name -> files(caller, name)).toList()) {
             for (FileResource given : ManifestFiles.read(
-                    Caller.SELF, file, in, "objects such as tenant: {name: vision}", ResourceFiles::parse)) {
+                    caller, file, in, "objects such as tenant: {name: vision}", ResourceFiles::parse)) {
                 ConfigResource resource = inTenant(given.resource(), tenant);
                 String earlier = ConfigResources.name(resource).isEmpty()
                         ? null
@@ -101,9 +108,12 @@ public final class ResourceFiles {
                 : resource;
     }
 
-    private static Stream<String> files(String name) {
-        return !name.isEmpty() && Files.isDirectory(Path.of(name))
-                ? ManifestDirectory.list(Caller.SELF, Path.of(name)).stream().map(Path::toString)
+    private static Stream<String> files(Caller caller, String name) {
+        return !name.isEmpty()
+                        && caller.status(Path.of(name))
+                                .filter(FileStatus::isDirectory)
+                                .isPresent()
+                ? ManifestDirectory.list(caller, Path.of(name)).stream().map(Path::toString)
                 : Stream.of(name);
     }
 

@@ -54,8 +54,9 @@ final class SiteSimulation {
         Backfill backfill = EnumOption.of("--backfill", request.backfills().get(0), Backfill.values(), Backfill::label);
         HardwareSource conf = new HardwareFile(request.slurmConf().file().toString(), HardwareFormat.SLURM, "", "")
                 .source(context.in());
-        List<ConfigResource> objects =
-                request.rules().isEmpty() ? List.of() : ResourceFiles.read(request.rules(), context.in(), "");
+        List<ConfigResource> objects = request.rules().isEmpty()
+                ? List.of()
+                : ResourceFiles.read(request.rules(), context.caller(), context.in(), "");
         Path file = request.trace().file();
         SacctTrace recorded = TraceErrors.of(file, () -> SacctTrace.read(file, TraceBounds.ordinary()));
         Site site = new Site(ImportedNodes.of(conf), objects, List.of(), allocatesMemory(conf));

@@ -1,5 +1,6 @@
 package io.surestate.command.cluster;
 
+import com.google.common.base.Strings;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.Node;
@@ -10,6 +11,7 @@ import io.surestate.command.connect.Session;
 import io.surestate.command.output.Resource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Fetches all nodes with their usage. */
 public final class NodeLists {
@@ -33,6 +35,18 @@ public final class NodeLists {
     /** Returns all nodes, ordered by name. */
     public static List<Entry> all(Session session) {
         return listed(session).nodes();
+    }
+
+    /** Returns some nodes, ordered by name, among which are those with these names. If no name is given or one is unknown, it returns all. */
+    public static List<Entry> including(Session session, Set<String> names) {
+        String prefix = names.stream().reduce(Strings::commonPrefix).orElse("");
+        List<Entry> some = listed(
+                        session, NodeFilter.newBuilder().setNamePrefix(prefix).build())
+                .nodes();
+        long found = some.stream()
+                .filter(entry -> names.contains(entry.node().getName()))
+                .count();
+        return prefix.isEmpty() || found == names.size() ? some : all(session);
     }
 
     /** Returns all nodes, ordered by name, without their hardware. */

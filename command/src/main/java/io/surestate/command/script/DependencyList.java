@@ -67,6 +67,9 @@ public final class DependencyList {
 
     /** Returns the dependencies that the job still waits for, or an empty string if there are none. */
     public static String describe(Job job) {
+        if (!job.getStatus().hasWaitingFor()) {
+            return "";
+        }
         List<Dependency> open =
                 new ArrayList<>(Dependency.listOf(job.getStatus().getWaitingFor()));
         Dependencies asked = job.getSpec().getDependencies();

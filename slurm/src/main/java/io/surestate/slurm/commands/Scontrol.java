@@ -15,6 +15,7 @@ import io.surestate.command.cluster.NodeLists;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
 import io.surestate.command.input.Values;
+import io.surestate.command.output.Verbatim;
 import io.surestate.slurm.ClusterName;
 import io.surestate.slurm.batch.ClusterQueries;
 import io.surestate.slurm.control.HostOrder;
@@ -253,7 +254,7 @@ final class Scontrol extends SlurmCommand {
 
     private void showNodes(Session session, String list, SlurmOptions options) {
         Set<String> names = Set.copyOf(SlurmOptions.expandHosts("node", list));
-        List<NodeLists.Entry> nodes = NodeLists.all(session).stream()
+        List<NodeLists.Entry> nodes = NodeLists.including(session, names).stream()
                 .filter(entry -> names.isEmpty()
                         || names.contains(entry.node().getName())
                         || names.contains(entry.node().getSpec().getAddress()))
@@ -373,10 +374,10 @@ final class Scontrol extends SlurmCommand {
 
     private void print(Stream<String> lines, SlurmOptions options) {
         List<String> escaped = lines.map(Names::printable).toList();
-        context.out()
-                .print(
-                        options.has(ScontrolOption.ONELINER)
-                                ? String.join(" ", escaped) + "\n"
-                                : String.join("\n   ", escaped) + "\n\n");
+        Verbatim.print(
+                context.out(),
+                options.has(ScontrolOption.ONELINER)
+                        ? String.join(" ", escaped) + "\n"
+                        : String.join("\n   ", escaped) + "\n\n");
     }
 }

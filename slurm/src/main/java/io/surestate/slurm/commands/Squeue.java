@@ -81,8 +81,9 @@ final class Squeue extends SlurmCommand {
         List<String> ids =
                 JobSelection.ids(Stream.concat(options.get(SqueueOption.JOBS).stream(), options.operands().stream())
                         .toList());
-        boolean finishedToo = options.get(SqueueOption.STATE, SlurmState::parse).orElseThrow().stream()
-                .anyMatch(SlurmState::isFinal);
+        List<SlurmState> states =
+                options.get(SqueueOption.STATE, SlurmState::parse).orElseThrow();
+        boolean finishedToo = states.stream().anyMatch(SlurmState::isFinal);
         new Listing(context, connection, options).run(session -> {
             now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
@@ -101,19 +102,24 @@ final class Squeue extends SlurmCommand {
                     .toList();
             Supplier<JobFilter.Builder> filter = () ->
                     selection.inPresentState().setStartMillis(now.get() - SlurmConfig.FINISHED_AGE_MAX.toMillis());
-            if (ids.isEmpty()
-                    && Stream.of(SqueueOption.SORT, SqueueOption.START, SqueueOption.JSON)
-                            .noneMatch(options::has)) {
-                new QueuePrinter(cluster.jobs(), lines, format, context.out())
-                        .print(filter.get(), finishedToo, !options.has(SqueueOption.NOHEADER));
-                return;
+            if (options.has(SqueueOption.START)) {
+                addExpectedStarts(session, expectedStarts);
+            }
+            if (ids.isEmpty() && Stream.of(SqueueOption.SORT, SqueueOption.JSON).noneMatch(options::has)) {
+                QueuePrinter printer = new QueuePrinter(cluster.jobs(), lines, format, context.out());
+                boolean header = !options.has(SqueueOption.NOHEADER);
+                if (!options.has(SqueueOption.START)) {
+                    printer.print(filter.get(), finishedToo, header);
+                    return;
+                }
+                if (states.equals(List.of(SlurmState.PENDING))) {
+                    printer.printByStart(filter.get(), expectedStarts.keySet(), columns, header);
+                    return;
+                }
             }
             List<Job> jobs = ids.isEmpty()
                     ? cluster.jobs().list(filter.get(), finishedToo)
                     : byId(selection, ids, finishedToo, options);
-            if (options.has(SqueueOption.START)) {
-                addExpectedStarts(session, expectedStarts);
-            }
             List<JobRecord> rows = columns.sort(
                     lines.apply(jobs),
                     Values.list(options.get(SqueueOption.SORT).orElse(options.has(SqueueOption.START) ? "S" : "t")));
@@ -181,8 +187,8 @@ final class Squeue extends SlurmCommand {
                 .setOmitReasons(true)
                 .setAllowPartial(true)
                 .build();
-        session.call(SchedulingGrpc.getGetQueueMethod(), request)
-                .getJobsList()
+        session.call(SchedulingGrpc.getGetQueueMethod(), request).getJobsList().stream()
+                .filter(job -> job.getExpectedStartMillis() != 0)
                 .forEach(job -> byUid.put(job.getUid(), job.getExpectedStartMillis()));
     }
 }

@@ -5,6 +5,7 @@ import io.surestate.api.Names;
 import io.surestate.command.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,12 +16,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Holds the fields that a command can print of each row, by letter and by name. */
+/** Holds the fields that a command can print of each row, by letter and by name. Not thread-safe. */
 public final class Columns<T> {
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
     private static final CharMatcher NO_DIGIT = DIGIT.negate();
     private static final int SORTED_DIGITS = 20;
     private final Map<String, Column<T>> byKey = new TreeMap<>();
+    private final Map<String, List<Map.Entry<String, Column<T>>>> byLine = new HashMap<>();
 
     /**
      * Describes one field.
@@ -119,9 +121,20 @@ public final class Columns<T> {
 
     /** Returns a line of scontrol, such as {@code JobId=17 JobName=train}, for keys that are separated by spaces. */
     public String pairs(String keys, T row) {
+        StringBuilder line = new StringBuilder();
+        for (Map.Entry<String, Column<T>> pair : byLine.computeIfAbsent(keys, this::pairsOf)) {
+            line.append(line.isEmpty() ? "" : " ")
+                    .append(pair.getKey())
+                    .append('=')
+                    .append(pair.getValue().text(row));
+        }
+        return line.toString();
+    }
+
+    private List<Map.Entry<String, Column<T>>> pairsOf(String keys) {
         return Stream.of(keys.split(" ", -1))
-                .map(key -> key + "=" + get(key).text(row))
-                .collect(Collectors.joining(" "));
+                .map(key -> Map.entry(key, get(key)))
+                .toList();
     }
 
     /** Sorts by keys such as {@code t} or {@code -p}; numbers within texts compare by value. */

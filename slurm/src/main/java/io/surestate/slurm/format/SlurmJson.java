@@ -93,7 +93,7 @@ public final class SlurmJson {
      * @param path is a path such as {@code time/start}
      */
     public SlurmJson put(String path, Object value) {
-        parent(path).set(key(path), MAPPER.valueToTree(value));
+        parent(path).putPOJO(key(path), value);
         return this;
     }
 
@@ -125,7 +125,7 @@ public final class SlurmJson {
 
     private ObjectNode parent(String path) {
         int slash = path.lastIndexOf('/');
-        return slash < 0 ? root : root.withObject("/" + path.substring(0, slash));
+        return slash < 0 ? root : parent(path.substring(0, slash)).withObjectProperty(key(path.substring(0, slash)));
     }
 
     private static String key(String path) {

@@ -5,6 +5,7 @@ import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.command.job.JobLookup;
 import io.surestate.command.output.Verbatim;
+import io.surestate.slurm.format.Columns;
 import io.surestate.slurm.format.RowFormat;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -65,6 +66,18 @@ public final class QueuePrinter {
             hold(pages.next(), held);
         }
         print(held);
+    }
+
+    /** Prints pending jobs: the few with these uids by their expected starts, and then the others as their pages arrive. */
+    public void printByStart(
+            JobFilter.Builder filter, Set<String> expected, Columns<JobRecord> columns, boolean header) {
+        List<Job> first =
+                expected.isEmpty() ? List.of() : jobs.list(filter.clone().addAllUids(expected), false);
+        format.print(columns.sort(rows.apply(first), List.of("S")), header, out);
+        jobs.pages(filter, false, false).forEachRemaining(page -> {
+            hold(page.stream().filter(job -> !expected.contains(job.getUid())).toList(), held);
+            print(held);
+        });
     }
 
     private static List<JobPhase> withoutPending(List<JobPhase> phases) {

@@ -29,6 +29,7 @@ final class ExpectedStart {
                     ExplainJobRequest.newBuilder()
                             .setTenant(admitted.getTenant())
                             .setDraft(draft)
+                            .setAllowPartial(true)
                             .build());
             return lines(admitted, reply.getExplanation(), zone);
         } catch (SurestateException refused) {
