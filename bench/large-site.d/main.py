@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import host
+from everyday import EverydayMeasurement
 from external import ExternalMeasurement, TurnsMeasurement
 from measurement import Measurement
 from options import parse
@@ -25,7 +26,8 @@ def main() -> int:
         os.chdir(home)
         workload = Workload(options.racks, options.waiting, options.tenants, options.seed)
         site = build(workload)
-        kind = ExternalMeasurement if options.external else TurnsMeasurement if options.turns else Measurement
+        kind = EverydayMeasurement if options.everyday else Measurement
+        kind = ExternalMeasurement if options.external else TurnsMeasurement if options.turns else kind
         measurement = kind(site, workload, options.seed)
         columns[site.name] = measurement.rows
         try:

@@ -5,7 +5,9 @@ import random
 import statistics
 import threading
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 import host
 from workload import Shape, Workload
@@ -143,22 +145,31 @@ class Measurement:
         largest = max(waiting, key=lambda job: self._jobs[job].all_gpus)
         commands = self._site.reads(largest, self._jobs[largest].tenant)
         commands |= {"`squeue --start`": ["squeue", "--start"], "`sinfo`": ["sinfo"]}
-        for name, command in commands.items():
-            self.rows[f"{name}: median, longest"] = self._time(command)
 
-    def _time(self, command: list[str]) -> str:
+        def prepare(command: list[str]) -> Callable[[], object]:
+            self._submit(*self._workload.draw(1))
+            return partial(self._site.run, *command)
+
+        for name, command in commands.items():
+            self._time(name, partial(prepare, command))
+
+    def _time(self, row: str, prepare: Callable[[], Callable[[], object]]) -> None:
+        """Times the calls that the function returns. It changes the queue before each, as a busy site does."""
         times = []
         for _ in range(READS):
-            # The queue changes before each call, as it does on a busy site.
-            self._submit(*self._workload.draw(1))
+            call = prepare()
             began = time.monotonic()
             try:
-                self._site.run(*command)
+                call()
             except host.Failed as failure:
                 host.say(str(failure))
-                return "fails"
+                self.rows[f"{row}: median, longest"] = "fails"
+                return
             times.append(time.monotonic() - began)
-        return f"{seconds(statistics.median(times))}, {seconds(max(times))}"
+        self._note(row, times)
+
+    def _note(self, row: str, times: list[float]) -> None:
+        self.rows[f"{row}: median, longest"] = f"{seconds(statistics.median(times))}, {seconds(max(times))}"
 
     def _restart(self) -> None:
         killed = time.monotonic()

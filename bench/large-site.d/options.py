@@ -46,6 +46,7 @@ def parse() -> argparse.Namespace:
         help="measure this distribution (default: a build of the checkout)",
     )
     add("--jfr", type=absolute, metavar="FILE", help="profile the leader during the measurement")
+    add("--everyday", action="store_true", help="instead, time the everyday commands and calls of each interface")
     either = parser.add_mutually_exclusive_group().add_argument
     either("--slurm", action="store_true", help="then play the same jobs on Slurm, which must be 24.11 or newer")
     either("--external", action="store_true", help="instead, measure the scheduler libraries; needs python3-grpcio")
@@ -53,6 +54,8 @@ def parse() -> argparse.Namespace:
     options = parser.parse_args()
     if options.distribution and not (options.distribution / "bin/surestated").exists():
         parser.error(f"--distribution: {options.distribution} (expected: a directory with bin/surestated)")
+    if options.everyday and (options.external or options.turns):
+        parser.error("--everyday: not allowed with --external or --turns")
     if options.heap and not re.fullmatch(r"[1-9][0-9]*[mMgG]", options.heap):
         parser.error(f"--heap: {options.heap} (expected: a size such as 4g or 512m)")
     if options.jfr and (options.jfr.is_dir() or not options.jfr.parent.is_dir()):

@@ -62,7 +62,7 @@ class SurestateSite:
         host.output("ssctl", "apply", "--timeout", "2m", "-f", "-", given=given, env=self._env)
         self._configure("agent", nodeName="node", servers=self._clients, fakeNodes=f"{self._workload.racks}xnvl72")
         self._processes["agent"] = host.daemon("agent", "surestate-agent", "--config", "agent.yaml", env=self._env)
-        host.until("registering nodes", lambda: self._api.call("status")["nodesReady"] == self._workload.nodes, pause=1)
+        host.until("registering nodes", lambda: self.api.call("status")["nodesReady"] == self._workload.nodes, pause=1)
         # The first calls start the resident process of the commands.
         for _ in range(3):
             self.run("sinfo")
@@ -82,7 +82,7 @@ class SurestateSite:
             return name if name in self._processes and self._apis[name].text("/readyz") is not None else None
 
         self._leader = host.until("electing a leader", ready_leader)
-        self._api = self._apis[self._leader]
+        self.api = self._apis[self._leader]
 
     def stop(self) -> None:
         for process in self._processes.values():
@@ -122,15 +122,15 @@ class SurestateSite:
 
     def _submit(self, group: dict, **keys) -> str:
         groups = [{"name": "main", "command": ["./work"], **group}]
-        return self._api.call("jobs", {"name": f"job-{next(self._names)}", "groups": groups, **keys})["uid"]
+        return self.api.call("jobs", {"name": f"job-{next(self._names)}", "groups": groups, **keys})["uid"]
 
     def cancel(self, job: str, tenant: str) -> None:
-        self._api.call(f"jobs/{job}:cancel?tenant={tenant}", {})
+        self.api.call(f"jobs/{job}:cancel?tenant={tenant}", {})
 
     def follow(self) -> None:
         """Prepares for running() and await_start()."""
         self._await_leader()
-        self._allocations = Allocations(self._api.port)
+        self._allocations = Allocations(self.api.port)
 
     def running(self) -> list[str]:
         return self._allocations.jobs()
@@ -142,7 +142,7 @@ class SurestateSite:
         return host.cpu_seconds(self._processes[self._leader])
 
     def scheduler_seconds(self) -> dict[str, float]:
-        metrics = self._api.metrics()
+        metrics = self.api.metrics()
         series = {
             "Share of a core in the scheduler's passes": "surestate_scheduler_pass_duration_seconds_sum",
         }
@@ -175,5 +175,5 @@ class SurestateSite:
     def start_after_restart(self) -> float | None:
         """Returns the monotonic time at which a new urgent job starts. It polls, since the watch has ended."""
         job = host.until("a submission", lambda: self.submit_probe(self._workload.tenants[0], urgent=True))
-        host.until("a start", lambda: self._api.call(f"allocations?jobUid={job}").get("allocations"))
+        host.until("a start", lambda: self.api.call(f"allocations?jobUid={job}").get("allocations"))
         return time.monotonic()

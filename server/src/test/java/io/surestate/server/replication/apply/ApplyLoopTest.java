@@ -136,9 +136,10 @@ class ApplyLoopTest {
         Thread collecting = Thread.ofPlatform()
                 .start(() ->
                         assertThatNoException().isThrownBy(() -> loop.views().awaitReader(Long.MAX_VALUE)));
-        while (collecting.getState() != Thread.State.TIMED_WAITING) {
+        while (collecting.isAlive() && collecting.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
+        assertThat(collecting.isAlive()).isTrue();
 
         CompletableFuture<StateView> reader = loop.views().atLeast(1);
 
