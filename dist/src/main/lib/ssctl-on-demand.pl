@@ -11,7 +11,7 @@ my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
 # This is more than any short command reads.
 my $INPUT_BYTES_MAX = 2 << 20;
 # A page of a long list should fit the young generation many times. Inside a job, the heap counts against the job's memory.
-my $IN_JOB = '-Xms16m -Xss512k -XX:CICompilerCount=1 -Dio.netty.allocator.type=unpooled -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0';
+my $IN_JOB = '-Xms16m -Xss512k -XX:CICompilerCount=2 -Dio.netty.allocator.type=unpooled -XX:ArchiveRelocationMode=0';
 my $OUTSIDE = '-Xms40m -XX:NewSize=24m';
 
 # Reads the input of an attached command. The alarm ends a read whose data another process has taken meanwhile.

@@ -310,9 +310,10 @@ class LaunchersTest {
         "simulate --pools, 1",
         "diff --replay 30d, 4",
         "diff --replay 2h, 1",
+        "job fetch j, 4",
         "pool --pool p, 1"
     })
-    void optimizesOnlyLongReplays(String arguments, int compilers) {
+    void optimizesOnlyLongReplaysAndTransfers(String arguments, int compilers) {
         assertThat(arguments("ssctl " + arguments, "")).contains("-XX:TieredStopAtLevel=" + compilers);
     }
 
