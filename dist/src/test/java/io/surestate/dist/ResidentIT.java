@@ -66,10 +66,29 @@ class ResidentIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sinfo -o '%n é %c'", "ssctl job get nobody 2>&1 >/dev/null", "ssctl node list >/dev/full"})
+    @ValueSource(
+            strings = {
+                "sinfo -o '%n é %c'",
+                "ssctl job get nobody 2>&1 >/dev/null",
+                "ssctl node list >/dev/full",
+                "ssctl logs nobody"
+            })
     @Tag("smoke")
     void outputAndExitCodeAreThoseOfAJvm(String command) {
         assertThat(served(command)).isEqualTo(run("export SSCTL_RESIDENT=0; " + command));
+    }
+
+    @Test
+    @Tag("smoke")
+    void configurationComesFromTheFilesOfTheCaller() {
+        host.succeed(
+                "mkdir -p site/more; echo 'tenant: {name: one}' >site/one.yaml; echo 'tenant: {name: two}' >site/more/two.yaml");
+
+        assertThat(served("cd site; ssctl apply -f one.yaml; ssctl delete -f one.yaml")
+                        .output())
+                .isEqualTo("tenant/one created\ntenant/one deleted\n");
+        assertThat(host.succeed("cd site; ssctl apply -f more; ssctl delete -f more"))
+                .isEqualTo("tenant/two created\ntenant/two deleted\n");
     }
 
     @Test
