@@ -280,7 +280,7 @@ class LaunchersTest {
         "'', job list, service",
         "'', --server job --plaintext --tenant=a job --timeout 1s wait x, resident",
         "'', get -o json jobs, service",
-        "'', job logs submit, own",
+        "'', job logs submit, resident",
         "'', '', own",
         "'', slurm sbatch job.sh, service environment",
         "'', slurm srun true, resident environment TTIN",

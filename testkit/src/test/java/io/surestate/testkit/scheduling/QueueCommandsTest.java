@@ -107,13 +107,11 @@ class QueueCommandsTest {
                 .containsPattern("1 +borrower +guest +0 .* in 1h5.m");
         assertThat(done("slurm squeue --start -h -o %j=%S")).containsPattern("borrower=20[0-9-]+T");
         done(run("guest", "held", "--hold"));
-        done(run("guest", "later", "--gpus 8 --count 2 --priority=-1 --time 1h"));
-        assertThat(done("slurm squeue --start -h -o %j").lines())
-                .hasSize(3)
-                .last()
-                .isEqualTo("held");
+        done(run("vision", "later", "--gpus 8 --time 1h"));
+        assertThat(done("slurm squeue --start -h -o %j").lines()).containsExactly("later", "borrower", "held");
         assertThat(done("slurm squeue --start -o %j")).isEqualTo(done("slurm squeue --start --sort=S -o %j"));
-        done("job cancel held later --tenant guest");
+        done("job cancel held --tenant guest");
+        done("job cancel later --tenant vision");
     }
 
     private void reserves() {
