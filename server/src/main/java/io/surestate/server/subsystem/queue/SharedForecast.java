@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Only a reader causes a renewal, and one runs at a time. A forecast that nobody renews is dropped.
  *   <li>Renewals take at most a fifth of a core on average, and a twentieth of the scheduler's thread.
- *   <li>A reader waits for a forecast of its revision, but briefly unless the cluster is small. Then it gets the older
+ *   <li>A reader waits for a forecast of its revision, but briefly unless the cluster is small and its forecasts come in time. Then it gets the older
  *       one, or else the one whose simulation is still running.
  *   <li>A reader that asks for the present gets its renewal at once, beyond those shares. The simulation ends in time for it.
  * </ul>
@@ -137,7 +137,8 @@ final class SharedForecast {
     }
 
     private long waitNanos(Reader reader) {
-        if (reader.small || !simulates) {
+        long expectedNanos = Math.max(0, paidUntilNanos - threads.nanos()) + lastCostNanos;
+        if ((reader.small && expectedNanos < LONG_WAIT_NANOS) || !simulates) {
             return LONG_WAIT_NANOS;
         }
         return finished.isEmpty() || isCheap() ? SHORT_WAIT_NANOS : 0;
@@ -161,7 +162,7 @@ final class SharedForecast {
                 made.revision() >= reader.revision
                         ? 0
                         : Math.max(1, NANOSECONDS.toMillis(threads.nanos() - made.takenNanos())),
-                reader.small || isCheap()));
+                (reader.small && finished.isPresent() && lastCostNanos < LONG_WAIT_NANOS) || isCheap()));
     }
 
     /** Completes the futures outside of the lock, since the readers' code runs then. */

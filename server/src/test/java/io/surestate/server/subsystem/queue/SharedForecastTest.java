@@ -237,6 +237,17 @@ class SharedForecastTest extends QueueFixture {
     }
 
     @Test
+    void aReaderOfASmallClusterDoesNotWaitForAForecastThatWouldComeTooLate() {
+        cpuNanosPerReading = SharedForecast.LONG_WAIT_NANOS;
+        answer(queue());
+        cpuNanosPerReading = 0;
+        submit("second", 2, 0);
+
+        assertThat(queue()).isCompletedWithValueMatching(queue -> queue.getForecastAgeMillis() > 0);
+        assertThat(names(answer(byDefault()))).containsExactly("first", "second");
+    }
+
+    @Test
     void jobsThatAreNewerThanTheForecastAreExplained() {
         makeForecastsSlow();
         submit("urgent", 2, 5);
