@@ -43,10 +43,10 @@ def parse() -> argparse.Namespace:
         type=absolute,
         default=os.environ.get("SURESTATE_DISTRIBUTION") or None,
         metavar="DIRECTORY",
-        help="measure this distribution (default: a build of the checkout)",
+        help="measure this distribution (default: SURESTATE_DISTRIBUTION, else a build of the checkout)",
     )
     add("--jfr", type=absolute, metavar="FILE", help="profile the leader during the measurement")
-    add("--everyday", action="store_true", help="instead, time the everyday commands and calls of each interface")
+    add("--everyday", action="store_true", help="instead, time everyday commands and calls; --slurm may be added")
     either = parser.add_mutually_exclusive_group().add_argument
     either("--slurm", action="store_true", help="then play the same jobs on Slurm, which must be 24.11 or newer")
     either("--external", action="store_true", help="instead, measure the scheduler libraries; needs python3-grpcio")

@@ -155,9 +155,8 @@ class SurestateSite:
 
     def profile(self, begin: bool) -> None:
         if self._options.jfr:
-            jcmd = os.path.join(os.environ["JAVA_HOME"], "bin/jcmd") if os.environ.get("JAVA_HOME") else "jcmd"
             action = ["JFR.start", "settings=profile"] if begin else ["JFR.stop", f"filename={self._options.jfr}"]
-            self.run(jcmd, str(self._processes[self._leader].pid), *action, "name=site")
+            self.run("jcmd", str(self._processes[self._leader].pid), *action, "name=site")
 
     def reads(self, job: str, tenant: str) -> dict[str, list[str]]:
         return {
