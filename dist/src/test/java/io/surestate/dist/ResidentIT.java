@@ -89,6 +89,15 @@ class ResidentIT {
                 .isEqualTo("tenant/one created\ntenant/one deleted\n");
         assertThat(host.succeed("cd site; ssctl apply -f more; ssctl delete -f more"))
                 .isEqualTo("tenant/two created\ntenant/two deleted\n");
+        assertThat(run("cd site; ln -s gone more/three.yaml; ssctl apply -f more")
+                        .output())
+                .contains("three.yaml: no such file");
+    }
+
+    @Test
+    void aRefreshedListEndsWithItsReader() {
+        assertThat(served("ssctl node top -w | true; echo ${PIPESTATUS[0]}").output())
+                .isEqualTo("141\n");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.command.CliContext;
 import io.surestate.command.CliException;
 import io.surestate.command.ExitCode;
+import io.surestate.command.OutputClosedException;
 import io.surestate.command.connect.ClusterCommand;
 import io.surestate.command.connect.Connection;
 import io.surestate.command.connect.Session;
@@ -51,6 +52,9 @@ public final class NodeTop extends ClusterCommand {
         while (watch && !Thread.currentThread().isInterrupted()) {
             context.pause().sleep(REST);
             context.out().println();
+            if (context.out().checkError()) {
+                throw new OutputClosedException();
+            }
             show(session);
         }
         return ExitCode.DONE;

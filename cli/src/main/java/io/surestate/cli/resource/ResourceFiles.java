@@ -109,10 +109,10 @@ public final class ResourceFiles {
     }
 
     private static Stream<String> files(Caller caller, String name) {
-        return !name.isEmpty()
-                        && caller.status(Path.of(name))
-                                .filter(FileStatus::isDirectory)
-                                .isPresent()
+        if (name.isEmpty()) {
+            throw CliException.usage("-f: empty (expected: a file, a directory or -)");
+        }
+        return caller.status(Path.of(name)).filter(FileStatus::isDirectory).isPresent()
                 ? ManifestDirectory.list(caller, Path.of(name)).stream().map(Path::toString)
                 : Stream.of(name);
     }

@@ -133,6 +133,15 @@ class ListingsTest {
     }
 
     @Test
+    void anUnknownNodeIsAnErrorBesideKnownOnes() {
+        CommandRun run = run("scontrol -o show node node-a,node-c");
+
+        assertThat(run.out()).startsWith("NodeName=node-a ").hasLineCount(1);
+        assertThat(run.err()).contains("Node node-c not found");
+        assertThat(run.code()).isOne();
+    }
+
+    @Test
     void aNodeHasItsKeysInSlurmsOrder() {
         assertThat(printed("scontrol -o show node node-a"))
                 .matches(

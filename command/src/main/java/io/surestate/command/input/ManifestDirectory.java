@@ -4,6 +4,7 @@ import io.surestate.command.Caller;
 import io.surestate.command.CliException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,14 +18,14 @@ public final class ManifestDirectory {
 
     private ManifestDirectory() {}
 
-    /** Returns the YAML and JSON files directly in a directory, by name and without hidden ones. */
+    /** Returns the YAML and JSON files directly in a directory, by name and without hidden ones. A broken link counts, so that it is reported. */
     public static List<Path> list(Caller caller, Path directory) {
         caller.requireOwnProcess();
         try (Stream<Path> entries = Files.list(directory)) {
             List<Path> files = entries.filter(file -> FILE_NAME
                             .matcher(String.valueOf(file.getFileName()))
                             .matches())
-                    .filter(Files::isRegularFile)
+                    .filter(file -> Files.isRegularFile(file) || !Files.exists(file))
                     .limit(FILES_MAX + 1)
                     .sorted()
                     .toList();
@@ -32,6 +33,8 @@ public final class ManifestDirectory {
                 throw CliException.usage(directory + ": too many files (expected: at most " + FILES_MAX + ")");
             }
             return files;
+        } catch (AccessDeniedException denied) {
+            throw CliException.usage(directory + ": cannot be read: Permission denied");
         } catch (IOException | UncheckedIOException unreadable) {
             throw CliException.usage(directory + ": cannot be read: " + unreadable.getMessage());
         }

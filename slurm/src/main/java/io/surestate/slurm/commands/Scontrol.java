@@ -50,6 +50,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -259,9 +260,20 @@ final class Scontrol extends SlurmCommand {
                         || names.contains(entry.node().getName())
                         || names.contains(entry.node().getSpec().getAddress()))
                 .toList();
-        if (nodes.isEmpty() && !names.isEmpty()) {
-            throw CliException.refused("NOT_FOUND: Node " + list + " not found");
+        Set<String> unknown = new TreeSet<>(names);
+        for (NodeLists.Entry entry : nodes) {
+            unknown.remove(entry.node().getName());
+            unknown.remove(entry.node().getSpec().getAddress());
         }
+        if (!nodes.isEmpty() || names.isEmpty()) {
+            printNodes(session, nodes, options);
+        }
+        if (!unknown.isEmpty()) {
+            throw CliException.refused("NOT_FOUND: Node " + HostRanges.of(List.copyOf(unknown)) + " not found");
+        }
+    }
+
+    private void printNodes(Session session, List<NodeLists.Entry> nodes, SlurmOptions options) {
         NodeFacts facts =
                 new NodeFacts(session, context.environment(), context.time().millis());
         if (options.has(ScontrolOption.JSON)) {
