@@ -61,6 +61,7 @@ class FullDiskTest {
                                 layout.agentTls("n1"),
                                 drivers));
         startAgent();
+        await().atMost(PATIENCE.multipliedBy(3)).ignoreExceptions().until(() -> admin.readyNodes() == 1);
     }
 
     private void startAgent() {
