@@ -43,14 +43,15 @@ public final class JobFilters {
 
     private JobFilters() {}
 
-    /** Returns the test for all fields but {@code nodes}, which needs the job's tasks. The label selector must be valid. */
+    /** Returns the test for all fields but {@code nodes} and {@code interrupted}, which need the job's tasks. The label selector must be valid. */
     public static Predicate<Job> of(JobFilter filter) {
         LabelSelector labels = LabelSelector.of(filter.getLabelSelectorList());
         Predicate<Job> single =
                 job -> (filter.getTenant().isEmpty() || filter.getTenant().equals(job.getTenant()))
                         && job.getName().startsWith(filter.getNamePrefix())
                         && labels.matches(job)
-                        && livedInWindow(filter, job);
+                        && livedInWindow(filter, job)
+                        && (!filter.getWaiting() || waits(job));
         Set<String> partitions = Set.copyOf(filter.getPartitionsList());
         return single.and(oneOf(filter.getPhasesList(), job -> job.getStatus().getPhase()))
                 .and(oneOf(filter.getOwnersList(), JobFilters::owner))
@@ -65,6 +66,14 @@ public final class JobFilters {
     private static <T> Predicate<Job> oneOf(List<T> values, Function<Job, T> field) {
         Set<T> wanted = Set.copyOf(values);
         return job -> wanted.isEmpty() || wanted.contains(field.apply(job));
+    }
+
+    private static boolean waits(Job job) {
+        return switch (job.getStatus().getPhase()) {
+            case JOB_PHASE_PENDING, JOB_PHASE_NOMINATED -> true;
+            case JOB_PHASE_RUNNING -> !job.getStatus().getArray().getQueued().isEmpty();
+            default -> false;
+        };
     }
 
     private static boolean livedInWindow(JobFilter filter, Job job) {

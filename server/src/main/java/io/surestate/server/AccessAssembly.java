@@ -4,8 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.ConfigResource;
-import io.surestate.api.v1.Identity;
-import io.surestate.api.v1.WhoAmIResponse;
 import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.access.audit.AuditLog;
 import io.surestate.server.access.audit.AuditQueries;
@@ -130,8 +128,8 @@ final class AccessAssembly implements Subsystem {
 
     @Override
     public List<Route<?, ?>> routes() {
-        return List.of(new Route<>("GET /v1/whoami", AccessGrpc.getWhoAmIMethod(), "Get your identity")
-                .returns(Identity.getDescriptor(), WhoAmIResponse::getIdentity));
+        return List.of(
+                new Route<>("GET /v1/whoami", AccessGrpc.getWhoAmIMethod(), "Get your identity, and what it may call"));
     }
 
     @Override

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
 public final class Dev implements Callable<Integer> {
     private static final int PORTS_USED = 3;
     private static final Duration READY_MAX = Duration.ofSeconds(60);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String SERVER = "server";
 
@@ -211,7 +211,7 @@ public final class Dev implements Callable<Integer> {
 
     private void announce(LocalCluster cluster, LocalServer server, Path directory, long begun) {
         Poller until = new Poller(context, () -> checkAlive(cluster));
-        try (Session session = connection.open(List.of(server.endpoint()), ANSWER_MAX, Credentials.plaintext())) {
+        try (Session session = connection.open(List.of(server.endpoint()), READY_MAX, Credentials.plaintext())) {
             until.found("a ready node", READY_MAX, () -> status(session).filter(seen -> seen.getNodesReady() > 0));
             String seconds = String.format(Locale.ROOT, "%.1f", (context.time().millis() - begun) / 1000.0);
             String command = connection.commandFor(server.endpoint());

@@ -36,7 +36,7 @@ public final class FakeTelemetry {
             int limitWatts = (int) device.getMaxWatts();
             reading.addDevices(DeviceTelemetry.newBuilder()
                     .setOrdinal(ordinal)
-                    .setUseMilli(figure(number, node, 3 + ordinal, 1_000))
+                    .setUseMilli(tasks.devices().contains(ordinal) ? figure(number, node, 3 + ordinal, 1_000) : 0)
                     .setMemoryUsedBytes(
                             (long) figure(number, node, 4 + ordinal, (int) (device.getMemoryBytes() >> 30)) << 30)
                     .setTemperatureCelsius(40 + figure(number, node, 5 + ordinal, 30))

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.manifest.hardware.FakeNodes;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FakeTelemetryTest {
@@ -23,7 +24,7 @@ class FakeTelemetryTest {
         assertThat(FakeTelemetry.of(4, GPUS, 1_000_000, NodeEffect.NONE).telemetry())
                 .isNotEqualTo(first.telemetry());
         for (int step = 0; step < 1_000; step++) {
-            assertThat(FakeTelemetry.of(step, GPUS, step * 1_000L, NodeEffect.NONE)
+            assertThat(FakeTelemetry.of(step, GPUS, step * 1_000L, new NodeEffect(0, 0, Set.of(0, 1, 2, 3, 4, 5, 6, 7)))
                             .telemetry()
                             .getDevicesList())
                     .hasSize(8)
@@ -34,8 +35,18 @@ class FakeTelemetryTest {
     }
 
     @Test
+    void onlyTheDevicesOfTasksAreBusy() {
+        NodeEffect tasks = new NodeEffect(0, 0, Set.of(1)).plus(new NodeEffect(0, 0, Set.of(6)));
+
+        assertThat(FakeTelemetry.of(3, GPUS, 0, tasks).telemetry().getDevicesList())
+                .filteredOn(device -> device.getUseMilli() > 0)
+                .extracting(DeviceTelemetry::getOrdinal)
+                .containsExactly(1, 6);
+    }
+
+    @Test
     void tasksHeatTheirNodeAndUseItsAdapter() {
-        NodeEffect tasks = new NodeEffect(90, 40).plus(new NodeEffect(80, 45));
+        NodeEffect tasks = new NodeEffect(90, 40, Set.of()).plus(new NodeEffect(80, 45, Set.of()));
 
         assertThat(FakeTelemetry.of(3, GPUS, 0, tasks).telemetry().getTemperatureCelsius())
                 .isEqualTo(90);

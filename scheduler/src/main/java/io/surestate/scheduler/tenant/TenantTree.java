@@ -89,6 +89,16 @@ public final class TenantTree {
         return member != null ? member.path() : List.of(name);
     }
 
+    /** Returns the tenant's name, and those of its descendants. */
+    public List<String> subtree(String name) {
+        return members.containsKey(name)
+                ? created().stream()
+                        .filter(member -> member.path().contains(name))
+                        .map(Member::name)
+                        .toList()
+                : List.of(name);
+    }
+
     /** Returns the tenants of the {@link #path}, or none if the tenant was never created. */
     public List<Member> ancestry(String name) {
         return members.containsKey(name) ? path(name).stream().map(this::member).toList() : List.of();

@@ -9,6 +9,8 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -76,6 +78,24 @@ public final class Authorizer {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
             throw denied(action + ": " + caller.getPrincipal() + " has role " + Roles.name(caller.getRole())
                     + " (expected: " + (roles.isEmpty() ? "an action that exists" : roles) + ")");
+        }
+    }
+
+    /** Returns the gRPC methods for which the caller passes {@link #requireRole}. */
+    public static List<String> methodsOf(Identity caller) {
+        return Arrays.stream(Permission.values())
+                .flatMap(permission -> permission
+                        .methods()
+                        .filter(method -> hasRole(caller, permission, method.substring(method.indexOf('/') + 1))))
+                .toList();
+    }
+
+    private static boolean hasRole(Identity caller, Permission permission, String action) {
+        try {
+            requireRole(caller, permission, action);
+            return true;
+        } catch (Refused denied) {
+            return false;
         }
     }
 
@@ -240,12 +260,8 @@ public final class Authorizer {
 
     /** Returns whether the caller could call ReadOutput for a job that it has found. */
     public static boolean mayReadOutput(Job job) {
-        try {
-            requireRole(Callers.current(), Permission.JOBS, "ReadOutput");
-            return memberRefusal(job).isEmpty();
-        } catch (Refused denied) {
-            return false;
-        }
+        return hasRole(Callers.current(), Permission.JOBS, "ReadOutput")
+                && memberRefusal(job).isEmpty();
     }
 
     private static Refused notOwner(Job job) {

@@ -99,6 +99,11 @@ public enum Permission {
         return BY_ACTION.getOrDefault(path, NONE);
     }
 
+    /** Returns its gRPC methods, without its HTTP paths. */
+    Stream<String> methods() {
+        return actions.stream().filter(action -> !action.startsWith("/"));
+    }
+
     public List<Role> roles() {
         return roles;
     }

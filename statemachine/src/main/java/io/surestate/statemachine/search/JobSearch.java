@@ -50,7 +50,7 @@ public final class JobSearch {
         this.scope = scope;
         this.order = order;
         this.cursors = new FilterCursors(view, filter, scope, order).with(visible);
-        this.filter = JobFilters.of(filter).and(new NodeFilter(view, filter.getNodesList()));
+        this.filter = JobFilters.of(filter).and(new NodeFilter(view, filter));
         this.position = after.isEmpty() ? order.start() : order.next(after);
     }
 

@@ -57,6 +57,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                 caller,
                 () -> CompletableFuture.completedFuture(WhoAmIResponse.newBuilder()
                         .setIdentity(Callers.current())
+                        .addAllMethods(Authorizer.methodsOf(Callers.current()))
                         .build()));
     }
 

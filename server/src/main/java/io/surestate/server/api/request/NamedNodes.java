@@ -42,11 +42,16 @@ public final class NamedNodes {
                 .toList();
     }
 
+    /** Returns the names of nodes that these names of nodes and domains stand for. */
+    public List<String> resolve(List<String> words) {
+        return hasDomain(words) ? resolve(words, any -> true) : words;
+    }
+
     public AdvanceReservation resolve(AdvanceReservation reservation) {
         return hasDomain(reservation.getNodesList())
                 ? reservation.toBuilder()
                         .clearNodes()
-                        .addAllNodes(resolve(reservation.getNodesList(), any -> true))
+                        .addAllNodes(resolve(reservation.getNodesList()))
                         .build()
                 : reservation;
     }

@@ -7,13 +7,16 @@ import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
+import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.subsystem.secret.JobSeals;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
 
@@ -37,7 +40,22 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
     }
 
     private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
-        return new JobPage(request, Visibility.current(), api.pages(), start, seals, waits).read();
+        return new JobPage(
+                        resolved(request, start.view().state()), Visibility.current(), api.pages(), start, seals, waits)
+                .read();
+    }
+
+    /** Replaces domains by their nodes, and on request a tenant by its subtree. */
+    private static ListJobsRequest resolved(ListJobsRequest request, ClusterState state) {
+        JobFilter given = request.getFilter();
+        JobFilter.Builder filter =
+                given.toBuilder().clearNodes().addAllNodes(new NamedNodes(state).resolve(given.getNodesList()));
+        if (request.getSubtenants()
+                && !given.getTenant().isEmpty()
+                && Authorizer.queueFilter("").isEmpty()) {
+            filter.clearTenant().addAllTenants(new TenantTree(state.policy().tenants()).subtree(given.getTenant()));
+        }
+        return request.toBuilder().setFilter(filter).build();
     }
 
     /** Validates the request, and confines it to the caller's tenant. */
@@ -55,6 +73,12 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
                         "arrayUids", filter.getArrayUidsList())
                 .forEach((name, values) ->
                         Problems.range("values of filter." + name, values.size(), 0, ApiLimits.FILTER_VALUES_MAX));
+        if (filter.getInterrupted() && filter.getNodesCount() == 0) {
+            throw Problems.invalid("filter.interrupted: true (expected: only with nodes)");
+        }
+        if (request.getSubtenants() && filter.getTenantsCount() > 0) {
+            throw Problems.invalid("subtenants: true (expected: with filter.tenant, not with filter.tenants)");
+        }
         Problems.range("values of variables", request.getVariablesCount(), 0, ApiLimits.SUMMARY_VARIABLES_MAX);
         Problems.range("filter.endMillis", filter.getEndMillis(), 0, Long.MAX_VALUE);
         Problems.range(

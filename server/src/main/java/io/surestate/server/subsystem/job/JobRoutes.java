@@ -51,7 +51,11 @@ public final class JobRoutes {
                                 "filter.array_uids",
                                 "filter.start_millis",
                                 "filter.end_millis",
+                                "filter.waiting",
+                                "filter.interrupted",
+                                "subtenants",
                                 "include_finished",
+                                "include_wait_reasons",
                                 "oldest_first",
                                 "summary")
                         .returns(JobsPage.getDescriptor(), Representations::jobs),

@@ -43,6 +43,7 @@ final class NodeTotals {
                 .setMemoryBytesFree(sum.getMemoryBytesFree() + node.getMemoryBytesFree())
                 .setDevicesTotal(sum.getDevicesTotal() + node.getDevicesTotal())
                 .setDevicesFree(sum.getDevicesFree() + node.getDevicesFree())
+                .setDevicesAllocated(sum.getDevicesAllocated() + node.getDevicesAllocated())
                 .setDevicesQuarantined(sum.getDevicesQuarantined() + node.getDevicesQuarantined())
                 .setAllocations(sum.getAllocations() + node.getAllocations());
     }

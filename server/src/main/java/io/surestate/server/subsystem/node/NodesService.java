@@ -371,6 +371,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                 .setMemoryBytesFree(entry.free().memoryBytes())
                 .setDevicesTotal((int) (usage.capacityDeviceMilli() / WHOLE_DEVICE_MILLI))
                 .setDevicesFree((int) (entry.free().devices().totalMilli() / WHOLE_DEVICE_MILLI))
+                .setDevicesAllocated(
+                        (int) Math.ceilDiv(entry.occupied().devices().totalMilli(), WHOLE_DEVICE_MILLI))
                 .setAllocations(usage.allocations())
                 .setDevicesQuarantined(usage.quarantinedDevices())
                 .addAllDeviceKinds(deviceKinds(entry))

@@ -9,8 +9,11 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.cluster.job.JobFacts;
 import io.surestate.scheduler.cluster.reason.NominationReason;
@@ -141,9 +144,15 @@ final class QueueListing {
                 .forEach(response::addIdleTenants);
     }
 
-    private QueueEntry entry(QueueSnapshot.Position position, ExpectedStarts.Start start) {
+    private QueueEntry entry(QueueSnapshot.Position position, ExpectedStarts.Start forecast) {
         boolean withReasons = !request.getOmitReasons();
         Job job = position.job();
+        WaitReason wait = hasTime() ? scheduling.waitReason(job).orElse(WaitReasons.NONE) : WaitReasons.NONE;
+        // The forecast may be older than the finding that no hardware can run the job.
+        ExpectedStarts.Start start = wait.getCode() == WaitCode.WAIT_CODE_INFEASIBLE
+                        && forecast.basis() == StartBasis.START_BASIS_EXTRAPOLATED
+                ? ExpectedStarts.Start.UNKNOWN
+                : forecast;
         String reason = withReasons ? cached.reason(job.getUid(), this::writeReason) : "";
         QueueEntry entry = QueueEntry.newBuilder()
                 .setPosition(position.position())
@@ -158,7 +167,7 @@ final class QueueListing {
                 .setPredictedRunMillis(snapshot.predict(job).orElse(0))
                 .setExpectedStartMillis(start.time())
                 .setStartBasis(start.basis())
-                .setWaitReason(hasTime() ? scheduling.waitReason(job).orElse(WaitReasons.NONE) : WaitReasons.NONE)
+                .setWaitReason(wait)
                 .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();
         QueueEntry completed = NodeWaitEstimates.addTo(entry, scheduling.nodeWait(job.getUid()));

@@ -1,8 +1,12 @@
 package io.surestate.server.subsystem.sums;
 
+import io.surestate.api.v1.UsageKey;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,21 +14,29 @@ import java.util.stream.Stream;
 /**
  * Describes a part of a report's window, which includes its start but not its end.
  *
- * @param month is empty unless the report is grouped by month
+ * @param key has its month, or the start of its day or hour, if the report is grouped by one of them
  */
-record ReportPeriod(long startMillis, long endMillis, String month) {
-    /** Cuts a window at the starts of months. */
-    static List<ReportPeriod> months(long startMillis, long endMillis, ZoneId zone) {
-        List<ReportPeriod> months = new ArrayList<>();
+record ReportPeriod(long startMillis, long endMillis, UsageKey key) {
+
+    /** Cuts a window at the starts of months, days or hours. */
+    static List<ReportPeriod> cut(long startMillis, long endMillis, ChronoUnit unit, ZoneId zone) {
+        List<ReportPeriod> periods = new ArrayList<>();
         for (long at = startMillis; at < endMillis; ) {
-            YearMonth month = YearMonth.from(Instant.ofEpochMilli(at).atZone(zone));
-            long next = Math.min(
-                    endMillis,
-                    month.plusMonths(1).atDay(1).atStartOfDay(zone).toInstant().toEpochMilli());
-            months.add(new ReportPeriod(at, next, month.toString()));
-            at = next;
+            ZonedDateTime time = Instant.ofEpochMilli(at).atZone(zone);
+            LocalDate day = unit == ChronoUnit.MONTHS ? time.toLocalDate().withDayOfMonth(1) : time.toLocalDate();
+            boolean hourly = unit == ChronoUnit.HOURS;
+            ZonedDateTime start = hourly ? time.truncatedTo(unit) : day.atStartOfDay(zone);
+            ZonedDateTime next = hourly
+                    ? time.plusHours(1).truncatedTo(unit)
+                    : day.plus(1, unit).atStartOfDay(zone);
+            UsageKey.Builder key = unit == ChronoUnit.MONTHS
+                    ? UsageKey.newBuilder().setMonth(YearMonth.from(day).toString())
+                    : UsageKey.newBuilder().setStartMillis(start.toInstant().toEpochMilli());
+            long end = Math.min(endMillis, next.toInstant().toEpochMilli());
+            periods.add(new ReportPeriod(at, end, key.build()));
+            at = end;
         }
-        return months;
+        return periods;
     }
 
     boolean isEmpty() {
@@ -35,15 +47,15 @@ record ReportPeriod(long startMillis, long endMillis, String month) {
     ReportPeriod whole(long unitMillis) {
         long start = startMillis + Math.floorMod(-startMillis, unitMillis);
         long end = endMillis - Math.floorMod(endMillis, unitMillis);
-        return start < end ? new ReportPeriod(start, end, month) : new ReportPeriod(endMillis, endMillis, month);
+        return start < end ? new ReportPeriod(start, end, key) : new ReportPeriod(endMillis, endMillis, key);
     }
 
     /** Returns what lies before and after the {@link #whole} units. */
     List<ReportPeriod> edges(long unitMillis) {
         ReportPeriod whole = whole(unitMillis);
         return Stream.of(
-                        new ReportPeriod(startMillis, whole.startMillis, month),
-                        new ReportPeriod(whole.endMillis, endMillis, month))
+                        new ReportPeriod(startMillis, whole.startMillis, key),
+                        new ReportPeriod(whole.endMillis, endMillis, key))
                 .filter(edge -> !edge.isEmpty())
                 .toList();
     }

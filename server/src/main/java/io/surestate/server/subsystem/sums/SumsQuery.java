@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.api.v1.ListUsageSumsRequest;
 import io.surestate.api.v1.ListUsageSumsResponse;
 import io.surestate.api.v1.UsageDimension;
+import io.surestate.api.v1.UsageKey;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
@@ -14,7 +15,10 @@ import io.surestate.statemachine.resource.ResourceKinds;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 
 /**
  * Holds a ListUsageSums request that has been validated.
@@ -23,6 +27,14 @@ import java.util.List;
  */
 public record SumsQuery(ListUsageSumsRequest request, ZoneId zone, String ownTenant, Visibility visibility) {
     private static final int PAGE_SIZE_MAX = 10_000;
+    private static final int DAYS_OR_HOURS_MAX = 1_000;
+    private static final Map<UsageDimension, ChronoUnit> UNITS = Map.of(
+            UsageDimension.USAGE_DIMENSION_MONTH,
+            ChronoUnit.MONTHS,
+            UsageDimension.USAGE_DIMENSION_DAY,
+            ChronoUnit.DAYS,
+            UsageDimension.USAGE_DIMENSION_HOUR,
+            ChronoUnit.HOURS);
 
     /** Validates the request of the current caller. */
     public static SumsQuery admit(ListUsageSumsRequest request) {
@@ -36,13 +48,24 @@ public record SumsQuery(ListUsageSumsRequest request, ZoneId zone, String ownTen
         Problems.range("page.size", request.getPage().getSize(), 0, PAGE_SIZE_MAX);
         if (request.getByList().contains(UsageDimension.UNRECOGNIZED)
                 || request.getByList().contains(UsageDimension.USAGE_DIMENSION_UNSPECIFIED)) {
-            throw Problems.invalid("by: unknown (expected: TENANT, USER, CLASS, MODEL or MONTH)");
+            throw Problems.invalid("by: unknown (expected: TENANT, USER, CLASS, MODEL, MONTH, DAY or HOUR)");
+        }
+        if (units(request).size() > 1) {
+            throw Problems.invalid("by: several periods (expected: one of MONTH, DAY and HOUR)");
         }
         return new SumsQuery(
                 request.toBuilder().setTenant(tenant).build(),
                 zone(request.getTimeZone()),
                 Authorizer.queueFilter(""),
                 Visibility.current());
+    }
+
+    private static List<ChronoUnit> units(ListUsageSumsRequest request) {
+        return request.getByList().stream()
+                .distinct()
+                .filter(UNITS::containsKey)
+                .map(UNITS::get)
+                .toList();
     }
 
     private static ZoneId zone(String name) {
@@ -74,9 +97,20 @@ public record SumsQuery(ListUsageSumsRequest request, ZoneId zone, String ownTen
     private List<ReportPeriod> periods(long nowMillis) {
         long start = request.getStartMillis();
         long end = request.getEndMillis() == 0 ? nowMillis : Math.min(nowMillis, request.getEndMillis());
-        if (request.getByList().contains(UsageDimension.USAGE_DIMENSION_MONTH)) {
-            return ReportPeriod.months(start, end, zone);
+        if (start >= end) {
+            return List.of();
         }
-        return start < end ? List.of(new ReportPeriod(start, end, "")) : List.of();
+        if (units(request).isEmpty()) {
+            return List.of(new ReportPeriod(start, end, UsageKey.getDefaultInstance()));
+        }
+        ChronoUnit unit = units(request).getFirst();
+        if (unit != ChronoUnit.MONTHS) {
+            Problems.range(
+                    unit.toString().toLowerCase(Locale.ROOT) + " of the window",
+                    Math.ceilDiv(end - start, unit.getDuration().toMillis()),
+                    1,
+                    DAYS_OR_HOURS_MAX);
+        }
+        return ReportPeriod.cut(start, end, unit, zone);
     }
 }

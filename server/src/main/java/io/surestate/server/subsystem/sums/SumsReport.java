@@ -75,7 +75,7 @@ final class SumsReport {
                 : new ReportPeriod(
                         period.startMillis(),
                         Contribution.halfHourOf(nowMillis) + Contribution.HALF_HOUR_MILLIS,
-                        period.month());
+                        period.key());
         Optional.of(padded.whole(Contribution.HALF_HOUR_MILLIS))
                 .filter(whole -> !whole.isEmpty())
                 .ifPresent(fromSums::add);

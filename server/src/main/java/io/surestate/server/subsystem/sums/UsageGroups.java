@@ -6,6 +6,7 @@ import io.surestate.api.v1.UsageDimension;
 import io.surestate.api.v1.UsageKey;
 import io.surestate.log.v1.UsageAccount;
 import io.surestate.scheduler.tenant.TenantTree;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -24,8 +25,8 @@ final class UsageGroups {
     private final Map<UsageKey, Tally> groups = new HashMap<>();
     private final Map<UsageAccount, Tally> capacity = new EnumMap<>(UsageAccount.class);
 
-    /** This remembers the groups of each key and month, since a year has the same key on many days. */
-    private final Map<List<String>, List<Tally>> targets = new HashMap<>();
+    /** This remembers the groups of each key and period, since a year has the same key on many days. */
+    private final Map<List<UsageKey>, List<Tally>> targets = new HashMap<>();
 
     /**
      * Creates empty groups.
@@ -51,9 +52,7 @@ final class UsageGroups {
             return;
         }
         UsageKey key = part.key();
-        targets.computeIfAbsent(
-                        List.of(key.getTenant(), key.getUser(), key.getJobClass(), key.getModel(), period.month()),
-                        first -> groupsOf(key, period.month()))
+        targets.computeIfAbsent(List.of(key, period.key()), first -> groupsOf(key, period.key()))
                 .forEach(group -> part.addTo(group, period.startMillis(), period.endMillis()));
     }
 
@@ -70,18 +69,17 @@ final class UsageGroups {
         return capacity.computeIfAbsent(account, first -> new Tally());
     }
 
-    private List<Tally> groupsOf(UsageKey key, String month) {
+    private List<Tally> groupsOf(UsageKey key, UsageKey period) {
         List<String> path = request.getSubtenants() ? tenants.path(key.getTenant()) : List.of(key.getTenant());
         int top = request.getTenant().isEmpty() ? 0 : path.indexOf(request.getTenant());
         if (top < 0 || !isVisible.test(key.getTenant(), key.getUser())) {
             return List.of();
         }
         List<UsageDimension> by = request.getByList();
-        UsageKey.Builder group = UsageKey.newBuilder()
+        UsageKey.Builder group = period.toBuilder()
                 .setUser(by.contains(UsageDimension.USAGE_DIMENSION_USER) ? key.getUser() : "")
                 .setJobClass(by.contains(UsageDimension.USAGE_DIMENSION_CLASS) ? key.getJobClass() : "")
-                .setModel(by.contains(UsageDimension.USAGE_DIMENSION_MODEL) ? key.getModel() : "")
-                .setMonth(month);
+                .setModel(by.contains(UsageDimension.USAGE_DIMENSION_MODEL) ? key.getModel() : "");
         List<String> names =
                 by.contains(UsageDimension.USAGE_DIMENSION_TENANT) ? path.subList(top, path.size()) : List.of("");
         return names.stream()
@@ -114,6 +112,12 @@ final class UsageGroups {
 
     /** The separator sorts before every character of a name. */
     private static String position(UsageKey key) {
-        return String.join("\t", key.getMonth(), key.getTenant(), key.getUser(), key.getJobClass(), key.getModel());
+        return String.join(
+                "\t",
+                key.getMonth() + (key.getStartMillis() == 0 ? "" : Instant.ofEpochMilli(key.getStartMillis())),
+                key.getTenant(),
+                key.getUser(),
+                key.getJobClass(),
+                key.getModel());
     }
 }

@@ -30,6 +30,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskResource;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TelemetryPage;
+import io.surestate.api.v1.WaitCode;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.transport.http.JsonReplies;
 import java.util.List;
@@ -78,17 +79,22 @@ public final class Representations {
 
     public static JobsPage jobs(ListJobsResponse reply) {
         return JobsPage.newBuilder()
-                .addAllJobs(zip(
-                        reply.getJobsList(),
-                        reply.getNodeStatesList(),
-                        (job, state) -> JobResource.newBuilder()
-                                .setJob(job)
-                                .setNodeState(state)
-                                .build()))
+                .addAllJobs(IntStream.range(0, reply.getJobsCount())
+                        .mapToObj(i -> listed(reply, i))
+                        .toList())
                 .setNextPageToken(reply.getPage().getNextPageToken())
                 .setContinued(reply.getPage().getContinued())
                 .setRevision(reply.getRevision())
                 .build();
+    }
+
+    private static JobResource listed(ListJobsResponse reply, int i) {
+        JobResource.Builder job =
+                JobResource.newBuilder().setJob(reply.getJobs(i)).setNodeState(reply.getNodeStates(i));
+        if (i < reply.getWaitReasonsCount() && reply.getWaitReasons(i).getCode() != WaitCode.WAIT_CODE_UNSPECIFIED) {
+            job.setWaitReason(reply.getWaitReasons(i));
+        }
+        return job.build();
     }
 
     public static NodesPage nodes(ListNodesResponse reply) {

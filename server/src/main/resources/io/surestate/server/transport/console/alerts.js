@@ -1,46 +1,57 @@
 // What needs an operator's attention now.
 import { count, plural, watts } from './format.js';
+import { holdUpOf } from './maintenances.js';
 import { byCondition } from './node-health.js';
 import { quantity } from './quantity.js';
 
 /** @typedef {import('./node-health.js').Condition & {subject: string, view: string, params?: object, domain?: string, nodes?: object[]}} Alert */
 
-const DOMAINS_MAX = 5;
+const ALERTS_PER_CONDITION_MAX = 5;
 const COOLING = { FAULT: ['CRITICAL', 'Cooling fault'], STALE: ['WARNING', 'Cooling unit does not answer'] };
 
-/** The critical ones first. The nodes of a domain that have the same condition share one alert. @returns {Alert[]} */
-export function alertsOf({ nodes, servers, resources, regions }) {
+/** The critical ones first. The nodes of a domain that have the same fault share one alert. @returns {Alert[]} */
+export function alertsOf({ nodes, allocationsOf, servers, resources, regions }) {
   const ofServers = servers.filter(({ role }) => role === 'UNREACHABLE').map(({ id }) =>
     ({ severity: 'CRITICAL', condition: 'Server unreachable', subject: id, view: 'servers' }));
   const ofRegions = regions.filter(({ error }) => error).map(({ name, error, lastContact }) =>
     ({ severity: 'WARNING', condition: 'Region unreachable', subject: name, detail: error, since: lastContact, view: 'overview' }));
-  return [...ofServers, ...ofRegions, ...resources.flatMap(ofResource), ...ofNodes(nodes)]
+  return [...ofServers, ...ofRegions, ...resources.flatMap(ofResource), ...ofNodes(nodes, allocationsOf)]
     .sort((a, b) => a.severity.localeCompare(b.severity));
 }
 
-/** Of each condition, the domains with the most nodes have alerts of their own, and all others share one. */
-function ofNodes(nodes) {
-  const sizes = Map.groupBy(nodes, (node) => node.domain);
-  return byCondition(nodes).flatMap(({ condition, nodes: affected }) => {
-    const parts = [...Map.groupBy(affected, (node) => node.domain).values()].sort((a, b) => b.length - a.length);
-    return [...parts.slice(0, DOMAINS_MAX), parts.slice(DOMAINS_MAX).flat()].filter((part) => part.length).map((part) => {
-      const [{ name, domain }] = part;
-      const alert = byCondition(part).find((each) => each.condition === condition);
-      if (part.length === 1) return { ...alert, domain, subject: name, view: 'node', params: { node: name } };
-      return domain && part.every((node) => node.domain === domain)
-        ? { ...alert, domain, subject: `${count(part.length)} of ${plural(sizes.get(domain).length, 'node')}`, view: 'domain', params: { domain } }
-        : { ...alert, subject: plural(part.length, 'node'), view: 'nodes', params: { filter: condition } };
-    });
+/** Of each condition, the faults with the most nodes have alerts of their own, and all others share one. */
+function ofNodes(nodes, allocationsOf) {
+  const alerts = [...Map.groupBy(nodes, (node) => node.domain)].flatMap(([domain, members]) =>
+    byCondition(members, allocationsOf).map((fault) => ({ ...fault, domain, ...targetOf(fault, domain, members) })));
+  return [...Map.groupBy(alerts, ({ condition }) => condition)].flatMap(([condition, same]) => {
+    const rest = same.sort((a, b) => b.nodes.length - a.nodes.length).slice(ALERTS_PER_CONDITION_MAX);
+    const others = [...new Set(rest.flatMap((alert) => alert.nodes))];
+    return rest.length < 2 ? same : [
+      ...same.slice(0, ALERTS_PER_CONDITION_MAX),
+      { severity: rest[0].severity, condition, nodes: others, subject: plural(others.length, 'more node'), view: 'nodes', params: { filter: condition } },
+    ];
   });
 }
 
-function ofResource({ budget, pool }) {
-  const { name, status = {} } = budget ?? pool ?? {};
-  const target = budget ? { view: 'budget', params: { budget: name } } : { view: 'pools' };
-  const alert = (severity, condition, detail) => ({ severity, condition, detail, subject: name, ...target });
+function targetOf({ condition, nodes }, domain, members) {
+  if (nodes.length === 1) return { subject: nodes[0].name, view: 'node', params: { node: nodes[0].name } };
+  return domain
+    ? { subject: `${count(nodes.length)} of ${plural(members.length, 'node')}`, view: 'domain', params: { domain } }
+    : { subject: plural(nodes.length, 'node'), view: 'nodes', params: { filter: condition } };
+}
+
+function ofResource({ budget, pool, service, maintenance }) {
+  const { name: subject, tenant, status = {} } = budget ?? pool ?? service ?? maintenance;
+  const alert = (view, params) => (severity, condition, detail) => ({ severity, condition, detail, subject, view, params });
+  const ofBudget = alert('budget', { budget: subject });
+  const ofService = alert('service', { service: subject, tenant });
+  const holdUp = maintenance && holdUpOf(maintenance);
   return [
-    status.excess && alert('CRITICAL', 'Power budget exceeded', `by ${watts(quantity(status.excess))}`),
-    status.cooling && alert(...COOLING[status.cooling], status.reason),
-    Date.parse(status.backoffUntil) > Date.now() && alert('WARNING', 'Pool cannot grow', status.lastError),
+    status.excess && ofBudget('CRITICAL', 'Power budget exceeded', `by ${watts(quantity(status.excess))}`),
+    status.cooling && ofBudget(...COOLING[status.cooling], status.reason),
+    pool && Date.parse(status.backoffUntil) > Date.now() && alert('pools')('WARNING', 'Pool cannot grow', status.lastError),
+    status.rollout === 'FAILED' && ofService('CRITICAL', 'Rollout failed', status.lastFailure),
+    status.rollout !== 'FAILED' && status.lastFailure && status.ready < status.desired && ofService('WARNING', 'Replicas fail', status.lastFailure),
+    holdUp && alert('maintenance', { maintenance: subject })(...holdUp),
   ].filter(Boolean);
 }

@@ -39,13 +39,9 @@ export async function* pages(route, query, signal) {
   } while (pageToken);
 }
 
-/** Collects one field of a list's pages. @returns {Promise<{items: object[], truncated: boolean}>} */
-export async function list(route, field, query, signal, maxPages = Infinity) {
+/** Collects one field of a list's pages. @returns {Promise<object[]>} */
+export async function list(route, field, query, signal) {
   const items = [];
-  let read = 0;
-  for await (const page of pages(route, query, signal)) {
-    items.push(...page[field]);
-    if (++read >= maxPages && page.nextPageToken) return { items, truncated: true };
-  }
-  return { items, truncated: false };
+  for await (const page of pages(route, query, signal)) items.push(...page[field]);
+  return items;
 }

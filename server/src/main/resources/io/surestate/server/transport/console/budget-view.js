@@ -1,6 +1,6 @@
 // One power budget: the jobs that it is charged for, those that wait for it, and its nodes.
 import { get, list, path } from './api.js';
-import { badge, errorBox, facts, h, jobLink, nodeLink, ownerLink, panel, section, toolbar, update } from './dom.js';
+import { badge, facts, h, jobLink, nodeLink, ownerLink, panel, section, subjectErrorBox, toolbar, update } from './dom.js';
 import { watts } from './format.js';
 import { nodeState } from './node-health.js';
 import { NODES_PER_SECOND } from './node-usage.js';
@@ -11,7 +11,7 @@ import { QUEUE_ENTRIES_MAX, queueInterval, shortReason } from './waiting.js';
 
 /** @param {import('./main.js').Context} context */
 export function budgetView({ store, params: { budget: name = '' }, signal }) {
-  const errors = errorBox();
+  const errors = subjectErrorBox();
   const summary = h('div', {});
   const holders = new Table({
     Name: ([first]) => ownerLink(first, store.ownerName(first)),
@@ -46,7 +46,7 @@ export function budgetView({ store, params: { budget: name = '' }, signal }) {
       get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal),
     ]);
     update(summary, figures(budget));
-    members = covered.items;
+    members = covered;
     queue = queued;
     nodes.show(members);
     showHolders();

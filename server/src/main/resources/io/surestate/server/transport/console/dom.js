@@ -1,12 +1,12 @@
 // Builds elements. Strings always become text nodes, never markup.
-import { duration, localTime, printable, sentence } from './format.js';
+import { count, duration, localTime, printable, sentence } from './format.js';
 
 /** @typedef {Node | string | number | false | null | undefined | Child[]} Child */
 
 const TONES = {
   good: ['RUNNING', 'SUCCEEDED', 'READY', 'BOUND', 'LEADER', 'FOLLOWER', 'LIVE', 'FOLLOWING', 'HEALTHY', 'LOCAL', 'REACHABLE',
-    'COMPLETE'],
-  bad: ['FAILED', 'FAILING', 'LOST', 'UNREACHABLE', 'RECONNECTING', 'UNHEALTHY', 'CRITICAL', 'NODE_LOST', 'UNREADY'],
+    'COMPLETE', 'COMPLETED', 'DONE'],
+  bad: ['FAILED', 'FAILING', 'LOST', 'UNREACHABLE', 'RECONNECTING', 'UNHEALTHY', 'CRITICAL', 'NODE_LOST', 'NODE_SUSPECTED', 'UNREADY'],
   muted: ['CANCELLED', 'RELEASED', 'REMOVED', 'PLANNED', 'NODE_PLANNED', 'END_OF_OUTPUT'],
 };
 
@@ -36,6 +36,7 @@ export const href = (view, params) => `#${view}?${new URLSearchParams(params)}`;
 export const link = (text, view, params) => h('a', { href: href(view, params) }, text);
 export const jobLink = (job) => link(job.name, 'job', { job: job.uid, tenant: job.tenant });
 export const nodeLink = (node) => node && link(node, 'node', { node });
+export const tenantLink = (tenant) => tenant && link(tenant, 'tenant', { tenant });
 export const note = (...text) => h('p', { className: 'muted' }, text);
 export const stack = (...children) => h('div', { className: 'stack' }, children);
 export const panel = (...children) => h('div', { className: 'panel stack' }, children);
@@ -43,6 +44,9 @@ export const toolbar = (title, ...controls) => h('div', { className: 'toolbar' }
 export const spacer = () => h('span', { className: 'push' });
 export const labelled = (text, control) => h('label', {}, text, control);
 export const errorBox = (text) => h('p', { className: 'error', role: 'alert' }, text);
+/** Shows why the object of a page cannot be read. If the server refuses it, the rest of the page is hidden. */
+export const subjectErrorBox = () => h('p', { className: 'error subject', role: 'alert' });
+export const loading = () => h('p', { className: 'muted loading' }, 'Loading…');
 export const time = (instant) => instant && h('time', { title: instant }, localTime(instant));
 
 /** How long ago, or in how long. */
@@ -55,6 +59,7 @@ export function age(instant, now = Date.now()) {
 /** One line of a longer text, which is the tooltip. */
 export const clipped = (text, full = text) => text && h('span', { className: 'clipped', title: printable(full) }, text);
 export const section = (title, ...children) => h('section', { className: 'stack' }, h('h2', {}, title), children);
+export const hiddenSection = (id, title, ...children) => Object.assign(section(title, children), { id, hidden: true });
 export const columns = (...children) => h('div', { className: 'columns' }, children);
 
 /** A bar that is filled by a part of a whole, with a text beside it. */
@@ -84,6 +89,14 @@ export function swatch(colour) {
   return element;
 }
 
+/** Separates items by commas, and counts those beyond a maximum. */
+export function someOf(items, most = Infinity) {
+  return items.length > 0 && [items.slice(0, most).map((item, i) => [i > 0 && ', ', item]), items.length > most && ` and ${count(items.length - most)} more`];
+}
+
+/** Returns a value that `remember` has kept. */
+export const remembered = (name) => new URLSearchParams(location.hash.split('?')[1]).get(name);
+
 /** Keeps values in the address, so that Back and Reload restore them. */
 export function remember(values) {
   const [view, query] = location.hash.slice(1).split('?');
@@ -92,9 +105,8 @@ export function remember(values) {
 
 /** A drop-down list whose value is kept in the address. @param {Record<string, string>} options labels by value */
 export function choice(id, options, onchange) {
-  const params = new URLSearchParams(location.hash.split('?')[1]);
   const select = h('select', { id }, Object.entries(options).map(
-    ([value, label]) => h('option', { value, selected: value === params.get(id) }, label)));
+    ([value, label]) => h('option', { value, selected: value === remembered(id) }, label)));
   select.onchange = () => {
     remember({ [id]: select.value });
     onchange();

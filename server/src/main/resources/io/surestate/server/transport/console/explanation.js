@@ -1,8 +1,8 @@
 // What `ssctl job explain` tells about a job that waits.
 import { facts, h, panel, update } from './dom.js';
-import { count } from './format.js';
+import { count, withLocalTimes } from './format.js';
 import { numeric, Table } from './table.js';
-import { expectedStart } from './waiting.js';
+import { expectedStart, forecastAge } from './waiting.js';
 
 /** @returns {{element: HTMLElement, show: (explanation?: object) => void}} hidden without an explanation */
 export function explanationPanel() {
@@ -20,12 +20,12 @@ export function explanationPanel() {
     element.hidden = !explanation;
     if (!explanation) return;
     update(summary, facts({
-      'Reason': explanation.reason,
-      'What would help': explanation.suggestion,
-      'Waits for': explanation.waitsFor?.map((what) => h('div', {}, what)),
+      'Reason': withLocalTimes(explanation.reason),
+      'What would help': withLocalTimes(explanation.suggestion),
+      'Waits for': explanation.waitsFor?.map((what) => h('div', {}, withLocalTimes(what))),
       'Position': explanation.position && `${count(explanation.position)} in the queue`,
       'Expected start': !explanation.partial && expectedStart(explanation),
-      'Queue as of': explanation.forecastAge && `${explanation.forecastAge} ago`,
+      'Queue as of': forecastAge(explanation),
     }));
     const effects = explanation.constraints ?? [];
     constraints.element.hidden = !effects.length;

@@ -26,6 +26,9 @@ const NEUTRAL = {
   'Node suspected': 'unavailable',
   'Node lost': 'unavailable',
   'Node planned': 'unavailable',
+  'Node off': 'unavailable',
+  'Node starting': 'unavailable',
+  'Node stopping': 'unavailable',
   'Not known yet': 'unknown',
   'No reading': 'unknown',
 };
@@ -37,6 +40,8 @@ const HEALTH = {
   'Quarantined': '#e879b9',
   'Unhealthy': '#e02d2d',
 };
+/** A device that a job still holds is in service, so it has a line of the legend apart from the idle ones with the same fault. */
+const IN_USE = ', in use';
 const TEMPERATURES = [
   { below: 40, label: 'Below 40 °C', colour: '#3566b8' },
   { below: 50, label: '40 to 49 °C', colour: '#5e9fd6' },
@@ -59,6 +64,8 @@ const jobColours = new Map();
 
 const ownerKey = (allocation) => allocation.task?.jobUid ?? `${allocation.tenant}/${allocation.name}`;
 const bySize = (a, b) => b.devices - a.devices || b.nodes - a.nodes;
+
+const healthLabel = (health, availability) => (health === 'Healthy' || availability === 'Out of service' || health === 'Node warning' ? health : health + IN_USE);
 
 function useLabel(model, cell, holders, availability) {
   const use = model.use(cell);
@@ -92,7 +99,7 @@ function colourOwners(owners, mode) {
  */
 export function colourCells(model, cells, mode, gang) {
   const colours = new Map([
-    ...Object.entries(HEALTH),
+    ...Object.entries(HEALTH).flatMap(([label, colour]) => [[label, colour], [label + IN_USE, colour]]),
     ...Object.entries(IDLE),
     ...[...USES, ...TEMPERATURES].map(({ label, colour }) => [label, colour]),
     ...Object.entries(NEUTRAL).map(([label, name]) => [label, themeColour(name)]),
@@ -119,7 +126,7 @@ export function colourCells(model, cells, mode, gang) {
   }
 
   function byMode(cell, holders, availability) {
-    if (mode === 'health') return named(model.health(cell), availability);
+    if (mode === 'health') return named(healthLabel(model.health(cell), availability), availability);
     if (availability === 'Out of service') return named(availability, availability);
     if (mode === 'temperature') {
       const celsius = model.temperature(cell);

@@ -1,4 +1,4 @@
-// The legend of the fabric. Its headings are the columns of the table of domains, and have the same figures.
+// The legend of the fabric. Its headings are the columns of the table of domains.
 import { h, link, swatch } from './dom.js';
 import { count, plural, sum } from './format.js';
 

@@ -1,5 +1,6 @@
 import { pages } from './api.js';
 import { sentence, sum } from './format.js';
+import { nodeState } from './node-health.js';
 import { occupies } from './resources.js';
 
 /** @typedef {import('./fabric-layout.js').Cell} Cell */
@@ -11,7 +12,6 @@ export const shareOf = (allocation, ordinal) =>
 
 /** These availabilities count as used in the table of domains. Each other one is a state by itself. */
 export const STATES = { 'Allocated': 'Used', 'On a full node': 'Used', 'Other tenants': 'Used' };
-const FIELDS = { 'Used': 'used', 'Reserved': 'reserved', 'Out of service': 'outOfService', 'Free': 'free' };
 
 /** The legend's label and an explanation, for each cause that withholds a node's unallocated devices. */
 const WITHHELD = {
@@ -63,7 +63,7 @@ export class FabricModel {
   health(cell) {
     const { status } = cell.node;
     const device = deviceOf(cell);
-    if (status.state !== 'READY') return sentence(`NODE_${status.state}`);
+    if (status.state !== 'READY') return sentence(`NODE_${nodeState(status)}`);
     if (device?.health === 'UNHEALTHY') return 'Unhealthy';
     if (quarantineOf(cell.node, device)) return 'Quarantined';
     if (status.cordon) return status.cordon.drain ? 'Draining' : 'Cordoned';
@@ -93,29 +93,6 @@ export class FabricModel {
   /** @returns {{label: string, reason?: string} | undefined} why the leader counts none of the node's devices as free */
   withheld(node) {
     return WITHHELD[this.#topology.withheld(node)];
-  }
-
-  /**
-   * Returns the rows of the table of domains. It counts the cells where it can, since the leader's figures are older than the watch.
-   * @param {Cell[]} cells
-   */
-  domainRows(cells) {
-    const { total, domains } = this.#topology.summary;
-    if (this.#tenant || !this.store.loaded) return [total, ...domains];
-    const rows = [total, ...domains].map((domain) => ({ ...domain, devices: 0, used: 0, reserved: 0, outOfService: 0, free: 0 }));
-    const byPath = new Map(rows.map((row) => [row.path ?? '', row]));
-    for (const [path, own] of Map.groupBy(cells.filter(deviceOf), (cell) => cell.node.domain)) {
-      const steps = path ? path.split('/') : [];
-      const enclosing = ['', ...steps.map((_, depth) => steps.slice(0, depth + 1).join('/'))].map((each) => byPath.get(each)).filter(Boolean);
-      for (const cell of own) {
-        const availability = this.availability(cell);
-        for (const row of enclosing) {
-          row.devices++;
-          row[FIELDS[STATES[availability] ?? availability]]++;
-        }
-      }
-    }
-    return rows;
   }
 
   /** @returns {number | undefined} the free devices of a node that is shared with other tenants */

@@ -37,7 +37,7 @@ export function fabricView(context) {
       remember({ node: canvas.selected.node.name, device: deviceOf(canvas.selected)?.ordinal ?? '' });
       location.assign(historyHref(canvas.selected));
     },
-    onOpenDomain: (domain) => location.assign(href('domain', { domain })),
+    onOpenDomain: (domain) => location.assign(href('domain', { domain: topology.nameOf(domain) })),
     onResize: refresh,
   });
   const picture = h('div', { className: 'fabric' }, canvas.element, h('aside', { className: 'stack' },
@@ -65,7 +65,7 @@ export function fabricView(context) {
     update(summary, store.loaded ? summarize([...store.nodes.values()]) : 'Loading…');
     update(legend, legendItems(coloured.legend, findNext));
     update(marks, markItems(labels));
-    if (!sums.hidden) domains.show(faultsFirst(model.domainRows(layout.cells)));
+    if (!sums.hidden) domains.show(faultsFirst(topology.summary));
     if (gang && store.loaded) update(gang, describeGang(store, params.job));
     showSelection();
   }
@@ -84,7 +84,7 @@ export function fabricView(context) {
   function find(name, device) {
     const { tiles, cells } = canvas.layout;
     const tile = tiles.find((each) => each.name === name) ?? tiles.find((each) => each.name.includes(name));
-    const domain = topology.summary.domains.find(({ path, shortName }) => shortName === name || path === name);
+    const domain = topology.find(name);
     search.setCustomValidity(tile || domain ? '' : 'No node or domain has this name.');
     if (!search.reportValidity()) return;
     if (domain && tile?.name !== name) return revealDomain(domain.path);
@@ -118,7 +118,7 @@ export function fabricView(context) {
     topology.follow('figures', signal, topologyErrors, refresh);
     if (tenant) poll(nodesInterval, signal, usageErrors, () => model.loadOtherTenants(signal).then(refresh));
     if (params.node) find(params.node, params.device);
-    if (params.domain) revealDomain(params.domain);
+    if (params.domain) revealDomain(topology.find(params.domain)?.path ?? params.domain);
   }
 
   search.onkeydown = (event) => {
@@ -153,8 +153,8 @@ function summarize(nodes) {
 }
 
 /** Keeps the total first, and puts the domains that need attention before the others. */
-function faultsFirst([total, ...domains]) {
-  return [total, ...domains.sort((a, b) => b.outOfService - a.outOfService || !a.due - !b.due)];
+function faultsFirst({ total, domains }) {
+  return [total, ...domains.toSorted((a, b) => b.outOfService - a.outOfService || !a.due - !b.due)];
 }
 
 function describeGang(store, uid) {

@@ -1,6 +1,7 @@
 // Text and numbers for display.
 
 const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
+const TIME = { year: 'numeric', month: '2-digit', day: '2-digit', hour: '2-digit', minute: '2-digit', second: '2-digit', timeZoneName: 'short' };
 const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
 /** Control sequences, control strings, other escape sequences, bell and backspace. */
 const TERMINAL_CODES = /\x1b\[[0-?]*[ -/]*[@-~]|\x1b[\]PX^_][^\x07\x1b\n]*(\x07|\x1b\\)|\x1b[ -/]*[0-~]|[\x07\x08]/g;
@@ -39,8 +40,13 @@ export function headline(reason = '') {
   return budget ? `${budget}; ${first}` : `${first}; ${rest[0]}`;
 }
 
-/** Local time, as 2026-11-30 08:00:00. */
-export const localTime = (instant) => new Date(instant).toLocaleString('sv-SE');
+/** Local time, as 2026-11-30 08:00:00 CET. */
+export const localTime = (instant) => new Date(instant).toLocaleString('sv-SE', TIME);
+
+/** The server's messages have their times in UTC. */
+export const withLocalTimes = (text) => text?.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]{5,}Z/g, localTime);
+
+export const capitalized = (text) => text.replace(/^./, (first) => first.toUpperCase());
 
 /** "NODE_LOST" becomes "Node lost". */
 export const sentence = (constant) => constant[0] + constant.slice(1).toLowerCase().replaceAll('_', ' ');

@@ -1,11 +1,13 @@
 // Requests to the server that served the page.
+import { describeProblem, lineOf } from './problems.js';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** A failed request. Status 0 means that there was no answer. */
 export class HttpError extends Error {
-  constructor({ status, detail }) {
-    super(detail);
+  constructor({ status, code, detail = `The server has answered with the status ${status}.` }) {
+    super(describeProblem({ code, detail }));
+    this.line = lineOf({ detail });
     this.status = status;
     this.transient = status === 0 || status === 429 || status >= 500;
   }
@@ -21,7 +23,7 @@ export async function send(url, options = {}) {
   if (!response) throw new HttpError({ status: 0, detail: 'The server does not answer.' });
   if (response.ok) return response;
   const problem = await response.json().catch(() => ({}));
-  throw new HttpError({ status: response.status, detail: problem.detail ?? `HTTP status ${response.status}` });
+  throw new HttpError({ ...problem, status: response.status });
 }
 
 export const json = async (url, options) => (await send(url, options)).json();

@@ -1,11 +1,13 @@
 // What lists show of each job, as `squeue` does.
-import { age, badge, h, jobLink } from './dom.js';
-import { duration, plural } from './format.js';
+import { age, badge, h, jobLink, tenantLink } from './dom.js';
+import { count, duration, plural } from './format.js';
 import { isDown } from './node-health.js';
 import { millis } from './quantity.js';
 import { requested, taskCount } from './resources.js';
-import { keyed, numeric } from './table.js';
+import { numeric } from './table.js';
 import { waits } from './waiting.js';
+
+const USER_ANNOTATION = 'slurm/user';
 
 /** Converts a uid as `JobNumbers` of the API does. */
 function numberOf(uid) {
@@ -17,6 +19,20 @@ function numberOf(uid) {
 export function slurmId({ uid, element, status }) {
   if (element) return `${numberOf(element.arrayUid)}_${element.index ?? 0}`;
   return status?.array?.queued ? `${numberOf(uid)}_[${status.array.queued}]` : numberOf(uid);
+}
+
+/** Without authentication, the owner of a job of `sbatch` is the account that called it. */
+export const ownerOf = ({ principal, annotations }) => (principal === 'anonymous' && annotations?.[USER_ANNOTATION]) || principal;
+
+/** Counts the elements of an array that have or had a job. */
+export function describeArray({ active, succeeded, failed, cancelled }) {
+  return Object.entries({ active, succeeded, failed, cancelled }).filter(([, number]) => number).map(([state, number]) => `${count(number)} ${state}`).join(', ');
+}
+
+/** The row of an array stands for its waiting elements while it has any. */
+function phaseOf(job) {
+  const { phase, array } = job.status;
+  return [badge(array && waits(job) ? 'PENDING' : phase), job.nodeState && h('div', {}, badge(`NODE_${job.nodeState}`))];
 }
 
 /** Returns for how long the present or the last run has lasted. @returns {number | undefined} */
@@ -36,10 +52,10 @@ export function phaseOn(store, phase, nodes) {
 export const JOB_COLUMNS = {
   'Job id': { key: slurmId, cell: slurmId, className: 'id' },
   'Name': { key: (job) => job.name, cell: jobLink, className: 'job-name' },
-  'Tenant': keyed((job) => job.tenant, (job) => job.tenant),
-  'Owner': keyed((job) => job.principal, (job) => job.principal),
-  'Class': keyed((job) => job.class, (job) => job.class),
-  'Phase': (job) => badge(job.status.phase),
+  'Tenant': (job) => tenantLink(job.tenant),
+  'Owner': ownerOf,
+  'Class': (job) => job.class,
+  'Phase': phaseOf,
   'Time': numeric((job) => runMillis(job), duration),
   'Limit': numeric((job) => job.timeLimit && millis(job.timeLimit), duration),
   'Tasks': numeric(taskCount),

@@ -39,10 +39,11 @@ export function lossesChart() {
     'Nodes': (loss) => links(loss.nodes, (node) => nodeLink(node.name)),
   }, 'No devices in this period.');
 
-  /** Shows the period from since(now) on, until the signal. */
-  function follow(since, signal) {
+  /** Shows the period that a function gives, until the signal aborts. */
+  function follow(period, signal) {
     poll(RELOAD_MS, signal, errors, async () => {
-      const statement = await get('losses', { startMillis: Math.round(since(Date.now())), limit: NAMES_MAX }, signal);
+      const { startMillis, endMillis } = period();
+      const statement = await get('losses', { startMillis, endMillis, limit: NAMES_MAX }, signal);
       capacity = statement.capacityDeviceHours;
       const withPart = (loss) => (loss.cause === 'FREE_WHILE_WAITING' && statement.fragmentation ? [loss, statement.fragmentation] : loss);
       table.show(capacity ? statement.causes.flatMap(withPart) : []);

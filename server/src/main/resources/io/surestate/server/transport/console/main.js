@@ -1,4 +1,5 @@
 // Signs in, starts the watch, and shows the view that the address names.
+import { may } from './actions.js';
 import { get } from './api.js';
 import { budgetView } from './budget-view.js';
 import { badge, errorBox, h, update } from './dom.js';
@@ -8,17 +9,19 @@ import { historyView } from './history-view.js';
 import { jobView } from './job-view.js';
 import { jobsView } from './jobs-view.js';
 import { logsView } from './logs-view.js';
+import { maintenancesView, maintenanceView } from './maintenance-view.js';
 import { nodeView } from './node-view.js';
 import { nodesView } from './nodes-view.js';
 import { overviewView } from './overview-view.js';
 import { poolsView } from './pools-view.js';
 import { queueView } from './queue-view.js';
 import { serversView } from './servers-view.js';
-import { servicesView } from './services-view.js';
+import { servicesView, serviceView } from './services-view.js';
 import { clearSession, finishLogin, hasSession } from './session.js';
 import { signInView } from './sign-in-view.js';
 import { Store } from './store.js';
 import { submitView } from './submit-view.js';
+import { tenantView } from './tenant-view.js';
 import { tenantsView } from './tenants-view.js';
 import { initTheme } from './theme.js';
 import { poll, sleep } from './timers.js';
@@ -31,7 +34,7 @@ import { watch } from './watch.js';
  * @property {Store} store
  * @property {Topology} topology
  * @property {string} [tenant] the only tenant that the caller can see
- * @property {string} role of the caller
+ * @property {{principal: string, role: string, methods: string[]}} identity of the caller
  * @property {Record<string, string>} params of the address
  * @property {AbortSignal} signal aborts when the view closes
  */
@@ -44,13 +47,17 @@ const VIEWS = new Map([
   ['history', { render: historyView, tab: '#fabric' }],
   ['nodes', { render: nodesView, tab: '#nodes' }],
   ['node', { render: nodeView, tab: '#nodes' }],
+  ['maintenances', { render: maintenancesView, tab: '#maintenances' }],
+  ['maintenance', { render: maintenanceView, tab: '#maintenances' }],
   ['jobs', { render: jobsView, tab: '#jobs' }],
   ['job', { render: jobView, tab: '#jobs' }],
   ['logs', { render: logsView, tab: '#jobs' }],
   ['submit', { render: submitView, tab: '#jobs' }],
   ['services', { render: servicesView, tab: '#services' }],
+  ['service', { render: serviceView, tab: '#services' }],
   ['queue', { render: queueView, tab: '#queue' }],
   ['tenants', { render: tenantsView, tab: '#tenants' }],
+  ['tenant', { render: tenantView, tab: '#tenants' }],
   ['pools', { render: poolsView, tab: '#pools' }],
   ['budget', { render: budgetView, tab: '#pools' }],
   ['usage', { render: usageView, tab: '#usage' }],
@@ -86,7 +93,7 @@ async function connect() {
       return open(await get('whoami', {}, signal), signal);
     } catch (error) {
       if (signal.aborted) return;
-      if (hasSession() && !error.transient) return signOut(`Sign-in failed: ${error.message}`);
+      if (hasSession() && !error.transient) return signOut(`Sign-in failed. ${error.message}`);
       if (error.status === 401) return signOut();
       $('#sign-out').hidden = !hasSession();
       update($('#outage'), error.message);
@@ -103,10 +110,13 @@ function showServers(signal) {
 }
 
 function open(identity, signal) {
+  if (!may({ identity }, 'Watch/WatchChanges')) {
+    return signOut(`This token has the role ${identity.role.toLowerCase()}, which may not read the cluster. Use a token of a person.`);
+  }
   const store = new Store();
   const tenant = identity.role === 'SCHEDULER' ? undefined : identity.tenant;
   const anonymous = identity.principal === 'anonymous';
-  const shared = { store, topology: new Topology(), tenant, role: identity.role };
+  const shared = { store, topology: new Topology(), tenant, identity };
   update($('#identity'), anonymous
     ? 'Authentication is off'
     : `${identity.principal} (${identity.role.toLowerCase()}${identity.tenant ? ` in ${identity.tenant}` : ''})`);

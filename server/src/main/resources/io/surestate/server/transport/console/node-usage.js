@@ -11,7 +11,7 @@ export const NODES_PER_SECOND = 50;
 function pollUsage(signal, errors, listener) {
   let nodes = [];
   poll(() => pace(nodes.length, NODES_PER_SECOND), signal, errors, async () => {
-    ({ items: nodes } = await list('nodes', 'nodes', { withoutHardware: true }, signal));
+    nodes = await list('nodes', 'nodes', { withoutHardware: true }, signal);
     listener(nodes);
   });
 }
@@ -20,6 +20,7 @@ function fromAllocations(node, allocations) {
   const held = allocations.filter(occupies);
   const of = (total, amount) => ({ total, allocated: sum(held, amount) });
   return {
+    allocations: allocations.length,
     devices: of(node.devices.length, (allocation) => claimed(allocation).devices),
     cores: of(node.cores, (allocation) => claimed(allocation).cores),
     memory: of(node.memory, ({ claim }) => quantity(claim?.memory)),

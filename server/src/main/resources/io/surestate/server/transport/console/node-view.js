@@ -1,12 +1,14 @@
-import { actionButton, may } from './actions.js';
+import { actionButton, mayOperate } from './actions.js';
 import { get, path } from './api.js';
 import {
-  age, badge, errorBox, facts, h, link, meter, note, ownerLink, panel, section, spacer, toolbar, update,
+  age, badge, errorBox, facts, h, hiddenSection, link, loading, meter, ownerLink, panel, section, spacer, subjectErrorBox, toolbar, update,
 } from './dom.js';
-import { shareOf } from './fabric-model.js';
-import { bytes, count, pathOf, percent, watts } from './format.js';
+import { describeDrain, nodeActions } from './drains.js';
+import { quarantineOf, shareOf } from './fabric-model.js';
+import { bytes, count, pathOf, percent, watts, withLocalTimes } from './format.js';
+import { interruptedList, interruptedQuery } from './interruptions.js';
 import { nodeCharts } from './node-charts.js';
-import { closuresOf, conditionsOf, nodeState } from './node-health.js';
+import { conditionsOf, nodeState } from './node-health.js';
 import { quantity } from './quantity.js';
 import { capacity, claimed } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
@@ -17,21 +19,21 @@ const POLL_MS = 2_000;
 /** @param {import('./main.js').Context} context */
 export function nodeView(context) {
   const { store, topology, params, signal } = context;
-  const [errors, topologyErrors] = [errorBox(), errorBox()];
+  const [errors, topologyErrors] = [subjectErrorBox(), errorBox()];
   const state = h('div', { className: 'toolbar' });
   const actions = h('div', { id: 'actions', className: 'toolbar' });
-  const overview = panel(note('Loading…'));
+  const overview = panel(loading());
   const owner = (allocation) => ownerLink(allocation, store.ownerName(allocation));
   const conditions = new Table({
     Severity: (each) => badge(each.severity),
     Condition: (each) => each.condition,
-    Detail: (each) => each.detail,
+    Detail: (each) => withLocalTimes(each.detail),
     Age: (each) => age(each.since),
   }, 'The node is healthy.');
   const devices = new Table({
     'Device': (device) => link(device.ordinal, 'history', { node: params.node, device: device.ordinal }),
     'Model': (device) => device.model ?? device.kind,
-    'Health': (device) => badge(device.health ?? 'HEALTHY'),
+    'Health': (device) => badge(device.health),
     'Allocated to': ({ ordinal }) =>
       store.allocationsOn(params.node).filter((each) => shareOf(each, ordinal)).map((each) => h('div', {}, owner(each))),
     'Use': keyed(({ use }) => use, ({ use }) => use !== undefined && meter(use, 1, percent(use))),
@@ -54,16 +56,22 @@ export function nodeView(context) {
     'NUMA node': numeric((nic) => (nic.numaNode < 0 ? undefined : nic.numaNode)),
     'Offloads': (nic) => nic.capabilities?.join(', '),
   }, 'The node reports no network interface.');
+  const interrupted = interruptedList(context);
+  const interruptedSection = hiddenSection('interrupted', 'Jobs that its failure has hit', interrupted.element);
   const telemetry = section('Telemetry since this page was opened');
   let charts;
 
   async function load() {
-    const node = await get(path`nodes/${params.node ?? ''}`, {}, signal);
-    update(state, badge(nodeState(node.status)), link('Show on fabric', 'fabric', { node: node.name }));
-    update(actions, may(context, 'cordon')
-      && nodeActions(node).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
+    const route = path`nodes/${params.node || '?'}`;
+    const node = await get(route, {}, signal);
+    update(state, badge(nodeState(node.status, node.usage.allocations)), link('Show on fabric', 'fabric', { node: node.name }));
+    update(actions, mayOperate(context)
+      && nodeActions(route, node.status).map((action) => actionButton({ ...action, subject: `node ${node.name}` }, signal, () => load().catch(() => {}))));
     update(overview, describe(node, topology));
-    conditions.show(conditionsOf(node.status));
+    conditions.show(conditionsOf(node.status, node.usage.allocations));
+    const query = interruptedQuery([node]);
+    interruptedSection.hidden = !query;
+    if (query) interrupted.follow(query);
     network.show(node.spec?.nics ?? []);
     allocations.show(store.allocationsOn(node.name));
     const { nodes: [latest] } = node.status.state === 'READY' ? await get('telemetry', { node: node.name }, signal) : { nodes: [] };
@@ -71,7 +79,7 @@ export function nodeView(context) {
     charts.add(latest?.last);
     devices.show((node.spec?.devices ?? []).map((device) => {
       const reading = latest?.last?.devices?.find(({ ordinal }) => ordinal === device.ordinal);
-      return { ...device, reading, use: reading && !reading.useUnknown ? (reading.useMilli ?? 0) / 1000 : undefined };
+      return { ...device, health: healthOf(node, device), reading, use: reading && !reading.useUnknown ? (reading.useMilli ?? 0) / 1000 : undefined };
     }));
   }
 
@@ -79,21 +87,14 @@ export function nodeView(context) {
   topology.follow('names', signal, topologyErrors, () => {});
   return [
     toolbar(params.node ?? 'Node', state, spacer(), actions), errors, topologyErrors, overview, section('Conditions', conditions.element),
-    telemetry, section('Devices', devices.element), section('Network', network.element), section('Allocations', allocations.element),
+    interruptedSection, telemetry, section('Devices', devices.element), section('Network', network.element), section('Allocations', allocations.element),
   ];
 }
 
-function nodeActions({ name, status }) {
-  const action = (label, effect, more) =>
-    ({ label, effect, subject: `node ${name}`, route: path`nodes/${name}:${label.toLowerCase()}`, ...more });
-  const closures = closuresOf(status);
-  const own = closures.findLast(({ kind, owner }) => kind === 'OPERATOR' && !owner);
-  const opens = own || closures.some(({ kind, handedOver }) => handedOver || kind === 'HEALTH');
-  return [
-    !own && action('Cordon', 'Nothing new is placed on it. What runs there goes on.', { reason: true }),
-    opens && action(own?.drain ? 'Undrain' : 'Uncordon', 'Jobs can be placed on it again, unless something else keeps it closed.'),
-    !own?.drain && action('Drain', 'It is cordoned, and its jobs are stopped and restarted on other nodes.', { reason: true, danger: true }),
-  ].filter(Boolean);
+/** Nothing is known of the devices of a node that does not answer. */
+function healthOf(node, device) {
+  if (node.status.state !== 'READY') return nodeState(node.status);
+  return device.health === 'UNHEALTHY' ? device.health : (quarantineOf(node, device) && 'QUARANTINED') ?? 'HEALTHY';
 }
 
 function describe(node, topology) {
@@ -109,6 +110,6 @@ function describe(node, topology) {
     'Pool': spec.pool,
     'Agent': status.agentVersion && [status.agentVersion, ', registered ', age(status.registered), ' ago'],
     'Labels': Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
-    'Drain waits for': node.drainWaits?.map(({ what, reason }) => h('div', {}, what, reason && `: ${reason}`)),
+    'Drain': describeDrain(status.cordon?.drain ? [node] : [], Math.sign(node.usage.allocations), node.drainWaits ?? []),
   });
 }

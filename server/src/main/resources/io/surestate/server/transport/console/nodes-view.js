@@ -1,4 +1,4 @@
-import { badge, clipped, errorBox, h, labelled, meter, nodeLink, note, remember, spacer, toolbar, update } from './dom.js';
+import { badge, clipped, errorBox, h, labelled, loading, meter, nodeLink, remember, spacer, toolbar, update } from './dom.js';
 import { failingNodes } from './failing-nodes.js';
 import { bytes, count, plural, tally } from './format.js';
 import { conditionsOf, isDown, nodeState } from './node-health.js';
@@ -13,9 +13,9 @@ function allocatedColumn(resource, text) {
 export const nodeRow = ({ name, domain, status }, usage) => ({
   name,
   domain,
-  state: nodeState(status),
+  state: nodeState(status, usage?.allocations),
   down: isDown(status),
-  conditions: [...new Set(conditionsOf(status).map(({ condition }) => condition))].join(', '),
+  conditions: [...new Set(conditionsOf(status, usage?.allocations).map(({ condition }) => condition))].join(', '),
   ...usage,
 });
 
@@ -34,7 +34,7 @@ export const nodeTable = ({ topology }) => new Table({
 export function nodesView(context) {
   const { store, topology, params, signal } = context;
   const [usageErrors, topologyErrors] = [errorBox(), errorBox()];
-  const summary = note('Loading…');
+  const summary = loading();
   const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Name, state or domain', value: params.filter ?? '' });
   const table = nodeTable(context);
   const usageOf = followUsage(context, usageErrors, refresh);

@@ -1,13 +1,14 @@
 import { get } from './api.js';
-import { age, errorBox, jobLink, link, note, section, toolbar, update } from './dom.js';
-import { reservationTable } from './domains.js';
-import { count, duration, plural } from './format.js';
+import { age, errorBox, jobLink, link, loading, note, section, tenantLink, toolbar, update } from './dom.js';
+
+import { count, duration, plural, withLocalTimes } from './format.js';
 import { slurmId } from './job-columns.js';
 import { millis } from './quantity.js';
+import { reservationTable } from './reservations.js';
 import { requested, taskCount } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
 import { poll } from './timers.js';
-import { entriesOf, expectedStart, QUEUE_ENTRIES_MAX, queueInterval } from './waiting.js';
+import { entriesOf, expectedStart, forecastAge, QUEUE_ENTRIES_MAX, queueInterval } from './waiting.js';
 
 /** @param {import('./store.js').Store} store */
 export function queueColumns(store) {
@@ -15,8 +16,8 @@ export function queueColumns(store) {
   return {
     '#': numeric((entry) => entry.position),
     'Job id': { cell: (entry) => slurmId(store.jobs.get(entry.uid) ?? entry), className: 'id' },
-    'Name': jobLink,
-    'Tenant': (entry) => entry.tenant,
+    'Name': { cell: jobLink, className: 'job-name' },
+    'Tenant': (entry) => tenantLink(entry.tenant),
     'Owner': (entry) => store.jobs.get(entry.uid)?.principal,
     'Class': (entry) => store.jobs.get(entry.uid)?.class,
     'Priority': numeric((entry) => entry.priority),
@@ -30,12 +31,18 @@ export function queueColumns(store) {
 }
 
 /** @param {import('./main.js').Context} context */
-export function queueView({ store, signal }) {
+export function queueView(context) {
+  const { store, signal } = context;
   const errors = errorBox();
-  const summary = note('Loading…');
-  const table = new Table(queueColumns(store), 'No job is queued.', (entry) => entry.reason);
-  const reservations = reservationTable('There are no reservations.');
+  const summary = loading();
+  const table = new Table(queueColumns(store), 'No job is queued.', (entry) => withLocalTimes(entry.reason));
+  const reservations = reservationTable(context, 'There are no reservations.', loadReservations);
   let queue;
+
+  async function loadReservations() {
+    reservations.show((await get('reservations', {}, signal)).reservations);
+  }
+
   store.subscribe(signal, () => queue && table.show(entriesOf(queue)));
   poll(() => queueInterval(queue), signal, errors, async () => {
     queue = await get('queue', { limit: QUEUE_ENTRIES_MAX, allowPartial: true }, signal);
@@ -43,8 +50,8 @@ export function queueView({ store, signal }) {
     const waiting = queue.pendingJobs + (queue.pendingNominatedJobs ?? 0) + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);
     update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`,
-      queue.forecastAge && `; as of ${queue.forecastAge} ago`);
-    reservations.show((await get('reservations', {}, signal)).reservations);
+      forecastAge(queue) && `; as of ${forecastAge(queue)}`);
+    await loadReservations();
   });
   return [
     toolbar('Queue', summary), errors, table.element,

@@ -11,20 +11,22 @@ export const occupies = (allocation) => allocation.state !== 'NOMINATED';
 
 export const taskCount = (job) => sum(job.groups, tasksOf);
 
-/** Requests by compute units name no number of devices and count as none. @returns {Amounts} */
+/** Requests by compute units name no number of devices and count as none. @returns {Amounts & {memory: number}} */
 export function requested(job) {
   const total = (amount) => sum(job.groups, (group) => tasksOf(group) * amount(group.resources ?? {}));
   return {
     devices: total(({ devices }) => sum(devices, ({ count = 0, share = 1 }) => count * quantity(share))),
     cores: total(({ cpu = 0 }) => quantity(cpu)),
+    memory: total(({ memory = 0 }) => quantity(memory)),
   };
 }
 
 /** What a node has and what is allocated of it, in devices, cores and bytes. */
 export function capacity({ usage }) {
-  const of = (total, free, withheld = 0) => ({ total, allocated: Math.max(0, total - free - withheld) });
+  const of = (total, free) => ({ total, allocated: total - free });
   return {
-    devices: of(usage.devicesTotal, usage.devicesFree, usage.devicesQuarantined),
+    allocations: usage.allocations,
+    devices: { total: usage.devicesTotal, allocated: usage.devicesAllocated ?? 0 },
     cores: of(quantity(usage.cpuTotal), quantity(usage.cpuFree)),
     memory: of(quantity(usage.memoryTotal), quantity(usage.memoryFree)),
   };

@@ -18,7 +18,7 @@ export function signInView(message, connect) {
   form.onsubmit = (event) => {
     event.preventDefault();
     const token = input.value.trim();
-    if (!/^[!-~]+$/.test(token)) return update(errors, 'token: invalid (expected: ASCII characters without spaces)');
+    if (!/^[!-~]+$/.test(token)) return update(errors, 'This is no token. A token has only ASCII characters, and no spaces.');
     useToken(token);
     connect();
   };

@@ -5,7 +5,7 @@ import { choice, errorBox, h, href, labelled, note, spacer, toolbar } from './do
 const FIELDS = [
   { id: 'name', label: 'Name', required: true, placeholder: 'train' },
   { id: 'tenant', label: 'Tenant', placeholder: 'default' },
-  { id: 'command', label: 'Command', required: true, placeholder: 'python train.py --epochs 3', wide: true },
+  { id: 'command', label: 'Command', required: true, pattern: '.*\\S.*', placeholder: 'python train.py --epochs 3', wide: true },
   { id: 'image', label: 'Image', placeholder: 'None: run on the host', wide: true },
   { id: 'count', label: 'Tasks', type: 'number', min: 1, placeholder: '1' },
   { id: 'timeLimit', label: 'Time limit', placeholder: 'Such as 2h' },
@@ -41,7 +41,10 @@ export function submitView({ tenant, signal }) {
   }
 
   onSend(form, errors, async (key) => {
-    const job = await post('jobs', {}, source.value === 'file' ? text.value : fromForm(), key, signal);
+    const job = await post('jobs', {}, source.value === 'file' ? text.value : fromForm(), key, signal).catch((error) => {
+      if (error.line && source.value === 'file') error.message = `Line ${error.line}: ${error.message}`;
+      throw error;
+    });
     location.assign(href('job', { job: job.uid, tenant: job.tenant }));
   });
   showSource();

@@ -1,4 +1,4 @@
-import { h, note, stack, update } from './dom.js';
+import { h, note, remember, remembered, stack, update } from './dom.js';
 import { count, naturalOrder } from './format.js';
 
 /**
@@ -17,10 +17,13 @@ export const keyed = (key, cell) => ({ key, cell });
 export const numeric = (key, text = count) =>
   ({ key, cell: (row) => key(row) !== undefined && text(key(row)), className: 'number' });
 
+/** Returns some of the columns, in this order. */
+export const pick = (all, ...names) => Object.fromEntries(names.map((name) => [name, all[name]]));
+
 const absent = (key) => key === undefined || key === '' || Number.isNaN(key);
 const compare = (a, b) => (typeof a === 'number' && typeof b === 'number' ? a - b : naturalOrder(a, b));
 
-/** A table that shows one page of its rows, sorted by the column whose heading was pressed. @template T */
+/** A table that shows one page of its rows, sorted by the column whose heading was pressed. The address keeps that order. @template T */
 export class Table {
   #columns;
   #empty;
@@ -29,6 +32,7 @@ export class Table {
   #rows = [];
   #page = 0;
   #order;
+  #orderParameter;
   #body = h('tbody', {}, h('tr', { className: 'loading' }, h('td', { className: 'muted' }, 'Loading…')));
   #head = h('thead', { hidden: true });
   #range = note();
@@ -45,12 +49,15 @@ export class Table {
     this.#below = below;
     this.#empty = empty;
     this.#columns = Object.entries(columns).map(([name, given]) => {
-      const column = { className: '', ...(typeof given === 'function' ? { cell: given } : given) };
+      const column = { name, className: '', ...(typeof given === 'function' ? { cell: given } : given) };
       column.key ??= (row) => h('td', {}, column.cell(row)).textContent;
       column.heading = h('th', { scope: 'col', className: column.className },
         h('button', { onclick: () => this.#sortBy(column) }, name));
       return column;
     });
+    this.#orderParameter = `sort-${this.#columns[0].name}`;
+    const [, minus, name] = /^(-?)(.*)/.exec(remembered(this.#orderParameter) ?? '');
+    this.#setOrder(this.#columns.find((column) => column.name === name), minus ? -1 : 1);
     this.#head.append(h('tr', {}, this.#columns.map((column) => column.heading)));
     this.element = stack(this.#pager, h('table', {}, this.#head, this.#body));
   }
@@ -65,11 +72,16 @@ export class Table {
   /** Ascending, then descending, then in the order given. */
   #sortBy(column) {
     const again = this.#order?.column === column;
-    this.#order = again && this.#order.sign < 0 ? undefined : { column, sign: again ? -1 : 1 };
-    for (const { heading } of this.#columns) heading.ariaSort = null;
-    if (this.#order) column.heading.ariaSort = this.#order.sign > 0 ? 'ascending' : 'descending';
+    this.#setOrder(again && this.#order.sign < 0 ? undefined : column, again ? -1 : 1);
+    remember({ [this.#orderParameter]: this.#order ? `${again ? '-' : ''}${column.name}` : '' });
     this.#page = 0;
     this.show(this.#given);
+  }
+
+  #setOrder(column, sign) {
+    this.#order = column && { column, sign };
+    for (const { heading } of this.#columns) heading.ariaSort = null;
+    if (column) column.heading.ariaSort = sign > 0 ? 'ascending' : 'descending';
   }
 
   /** Rows without a value come last in both directions. */

@@ -1,5 +1,5 @@
 import { get } from './api.js';
-import { errorBox, h, link, meter, note, swatch, toolbar } from './dom.js';
+import { errorBox, h, meter, note, swatch, tenantLink, toolbar } from './dom.js';
 import { bytes, count, percent, sum } from './format.js';
 import { keyed, numeric, Table } from './table.js';
 import { colourTenants, tenantColour } from './theme.js';
@@ -26,7 +26,7 @@ export const largestFirst = (tenants) => tenants.toSorted((a, b) => b.sharePpm -
 
 export const TENANT_COLUMNS = {
   'Tenant': ({ name, parent }) =>
-    [swatch(tenantColour(name)), link(name, 'jobs', { filter: `${name}/` }), parent && note(`in ${parent}`)],
+    [swatch(tenantColour(name)), tenantLink(name), parent && note('in ', tenantLink(parent))],
   'Weight': numeric((tenant) => Number(tenant.weight ?? 1)),
   'Share': keyed((tenant) => tenant.sharePpm, ({ sharePpm }) => meter(sharePpm, 1e6, percent(sharePpm / 1e6))),
   'Fair share': keyed((tenant) => tenant.fairSharePpm, ({ fairSharePpm }) => meter(fairSharePpm, 1e6, percent(fairSharePpm / 1e6))),

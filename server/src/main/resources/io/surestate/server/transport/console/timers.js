@@ -28,9 +28,11 @@ export async function poll(intervalMs, signal, errors, task) {
     try {
       await task();
       update(errors);
+      errors.classList.remove('refused');
       pause = Math.min(PAUSE_MAX_MS, PAUSE_PER_DURATION * (performance.now() - start));
     } catch (error) {
       if (!signal.aborted) update(errors, error.message);
+      errors.classList.toggle('refused', error.transient === false);
     }
     await sleep(Math.max(typeof intervalMs === 'function' ? intervalMs() : intervalMs, pause));
     await visible();

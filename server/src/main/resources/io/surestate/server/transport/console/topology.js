@@ -29,6 +29,11 @@ export class Topology {
     return this.#byPath.get(path);
   }
 
+  /** Finds a domain by its path, by its short name, or by that name after its level, as `ssctl` prints it. */
+  find(name) {
+    return name && (this.domain(name) ?? this.summary.domains.find(({ level, shortName }) => [shortName, `${level}=${shortName}`].includes(name)));
+  }
+
   nameOf(path) {
     return this.domain(path)?.shortName ?? path;
   }
@@ -48,7 +53,7 @@ export class Topology {
   link(path) {
     const due = this.domain(path)?.due;
     return path && [
-      Object.assign(link(this.nameOf(path), 'domain', { domain: path }), { className: 'name' }),
+      Object.assign(link(this.nameOf(path), 'domain', { domain: this.nameOf(path) }), { className: 'name' }),
       due && [' ', h('span', { className: 'due', title: causeOf(due) }, 'due for service')],
     ];
   }
@@ -59,7 +64,8 @@ const causeOf = ({ cause = 'SERVICE', reason, nodes }) => `${sentence(cause)} of
 /** Says why and from when a domain is due for service. */
 export function describeDue(due) {
   const begun = Date.parse(due.from) <= Date.now();
-  return [causeOf(due), due.from && [begun ? ', for ' : ', ', age(due.from)]];
+  const cause = due.cause === 'MAINTENANCE' ? link(causeOf(due), 'maintenance', { maintenance: due.reason }) : causeOf(due);
+  return [cause, due.from && [begun ? ', for ' : ', ', age(due.from)]];
 }
 
 /** Returns whether a node is in the domain with this path, or in one inside it. */
