@@ -117,6 +117,26 @@ public final class Browser implements AutoCloseable {
                 .replaceAll("\\s+", " ");
     }
 
+    /** Returns the rendered texts of the cells in each row of the tables that match, with single spaces. */
+    public List<List<String>> rows(String selector) {
+        return run(
+                        "return [...document.querySelectorAll(`${arguments[0]} tbody tr`)].map((row) => [...row.cells].map((cell) => cell.innerText))",
+                        selector)
+                .valueStream()
+                .map(row -> row.valueStream()
+                        .map(cell -> cell.asText().strip().replaceAll("\\s+", " "))
+                        .toList())
+                .toList();
+    }
+
+    /** Presses the button with this text within the elements that match. */
+    public void pressButton(String selector, String text) {
+        eventually(() -> run(
+                "[...document.querySelectorAll(`${arguments[0]} button`)].find((each) => each.innerText === arguments[1]).click()",
+                selector,
+                text));
+    }
+
     public void awaitText(String selector, String... parts) {
         eventually(() ->
                 assertThat(text(selector)).as(() -> text("body") + errors()).contains(parts));

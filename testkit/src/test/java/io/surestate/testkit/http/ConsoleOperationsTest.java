@@ -45,7 +45,7 @@ class ConsoleOperationsTest {
         agents.startFakeNodes("gpus", "16x8");
         browser = new Browser(directory);
         api = new Http(layout, 0, "");
-        awaitValue("/v1/status", "/nodesReady", "16");
+        api.awaitValue("/v1/status", "/nodesReady", "16");
         api.post("/v1/resources:apply", """
                 {'resources': [
                  {'tenant': {'name': 'vision', 'weight': 3, 'guaranteed': {'devices': {'gpu': 64}}, 'max': {'devices': {'gpu': 120}}}},
@@ -82,17 +82,11 @@ class ConsoleOperationsTest {
                 .isFalse();
     }
 
-    private static void awaitValue(String path, String pointer, String value) {
-        await().atMost(Http.PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(api.get(path).json(200).at(pointer).asText()).isEqualTo(value));
-    }
-
     private static void submit(String tenant, String name, int nodes, String phase) {
         api.post("/v1/jobs?tenant=" + tenant, """
                 {'name': '%s', 'count': %d, 'command': ['train'], 'timeLimit': '2h', 'env': {'FAKE_RUN_MILLIS': '3600000'},
                  'resources': {'cpu': 16, 'memory': '64Gi', 'gpu': 8}}""".formatted(name, nodes)).json(201);
-        awaitValue("/v1/jobs/" + name + "?tenant=" + tenant, "/status/phase", phase);
+        api.awaitValue("/v1/jobs/" + name + "?tenant=" + tenant, "/status/phase", phase);
     }
 
     /** Presses the button of an action and confirms it. */
@@ -171,7 +165,7 @@ class ConsoleOperationsTest {
             browser.awaitText("main", "2 jobs", "crashing", "the end of its backoff; it keeps its nodes");
         } finally {
             api.post("/v1/jobs/crashing:cancel", "{}").json(200);
-            awaitValue("/v1/jobs/crashing", "/status/phase", "CANCELLED");
+            api.awaitValue("/v1/jobs/crashing", "/status/phase", "CANCELLED");
         }
     }
 
@@ -200,12 +194,14 @@ class ConsoleOperationsTest {
           'template': {'command': ['serve'], 'ports': ['http'], 'env': {'FAKE_RUN_MILLIS': '3600000'}}}}]}""").json(200);
         try {
             browser.follow("Services");
-            browser.awaitText("main", "chat default 1 of 1 Fixed 1 Complete", "chat-1 chat default 1 Ready fake-");
+            browser.awaitText("main", "chat default 1 of 1 Fixed 1 Complete");
+            browser.follow("chat");
+            browser.awaitText("main", "Service chat", "chat-1 1 Ready fake-");
             browser.follow("chat-1");
             browser.awaitText("main", "chat, version 1");
             api.post("/v1/jobs/chat-1:cancel", "{}").json(200);
-            browser.follow("Services");
-            browser.awaitText("main", "chat-2 chat default 1 Ready fake-");
+            browser.follow("chat");
+            browser.awaitText("main", "chat-2 1 Ready fake-");
             assertMessagesOfServicesStayText();
         } finally {
             api.post("/v1/resources:delete", "{'resources': [{'kind': 'service', 'name': 'chat'}]}")
@@ -225,13 +221,12 @@ class ConsoleOperationsTest {
                 const real = fetch;
                 window.fetch = async (url, options) => {
                   const response = await real(url, options);
-                  if (!String(url).includes('kinds=service')) return response;
+                  if (!String(url).includes('resources/service')) return response;
                   const body = await response.json();
-                  for (const { service: { status } } of body.resources ?? []) {
-                    status.message = `waits ${markup}`;
-                    status.lastFailure = `failed ${markup}`;
-                    for (const replica of status.replicas ?? []) replica.message = `probed ${markup}`;
-                  }
+                  const { status } = body.service;
+                  status.message = `waits ${markup}`;
+                  status.lastFailure = `failed ${markup}`;
+                  for (const replica of status.replicas ?? []) replica.message = `probed ${markup}`;
                   return new Response(JSON.stringify(body), { status: response.status, headers: response.headers });
                 };""", MARKUP);
         browser.awaitText("main", "waits " + MARKUP, "failed " + MARKUP, "probed " + MARKUP);
@@ -291,16 +286,20 @@ class ConsoleOperationsTest {
     void showsWhatAJobUsesBesideItsRequest() throws IOException {
         browser.follow("Jobs");
         browser.follow("whisper");
-        browser.awaitText("section", "16 of 16 32 GiB of 64 GiB");
+        browser.awaitText("#tasks", "16 of 16 32 GiB of 64 GiB");
         browser.screenshot("job-usage");
     }
 
     @Test
-    void sortsByNumbersInBothDirections() {
+    void sortsByNumbersInBothDirectionsAndKeepsTheOrderOnTheWayBack() {
         browser.follow("Jobs");
         browser.click("th:nth-child(9) button");
         browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("whisper", "large", "resnet"));
         browser.click("th:nth-child(9) button");
+        browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("resnet", "large", "whisper"));
+        browser.follow("whisper");
+        browser.awaitText("h1", "whisper");
+        browser.run("history.back()");
         browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("resnet", "large", "whisper"));
     }
 
@@ -323,14 +322,14 @@ class ConsoleOperationsTest {
                 .isEqualTo(7);
         browser.screenshot("node");
         act("uncordon", "");
-        awaitValue("/v1/nodes/" + node, "/status/cordon/reason", "");
+        api.awaitValue("/v1/nodes/" + node, "/status/cordon/reason", "");
 
         browser.open(api.url + "/ui/#node?node=fake-00015");
         browser.awaitText("h1", "fake-00015");
         act("drain", "fan");
-        awaitValue("/v1/nodes/fake-00015", "/status/cordon/drain", "true");
+        api.awaitValue("/v1/nodes/fake-00015", "/status/cordon/drain", "true");
         act("undrain", "");
-        awaitValue("/v1/nodes/fake-00015", "/status/cordon/reason", MARKUP);
+        api.awaitValue("/v1/nodes/fake-00015", "/status/cordon/reason", MARKUP);
         act("uncordon", "");
         browser.awaitText("section", "The node is healthy");
         api.post("/v1/nodes/fake-00015:cordon", "{'reason': '" + MARKUP + "'}").json(200);
@@ -343,24 +342,28 @@ class ConsoleOperationsTest {
         Map.of("name", "mine", "command", "echo \"$HOME\" 'a b'", "count", "8", "gpu", "8", "memory", "lots")
                 .forEach((field, value) -> browser.type("#" + field, value));
         browser.click("#submit");
-        browser.awaitText("form .error", "memory", "lots");
+        browser.awaitText("form .error", "Memory cannot be “lots”. Surestate expects ");
         browser.screenshot("submit");
         browser.run("document.querySelector('#memory').value = ''");
         browser.type("#memory", "1Gi" + Browser.ENTER);
-        browser.awaitText("main", "Pending", "8 tasks, 64 devices");
-        awaitValue("/v1/jobs/mine", "/groups/0/command/2", "echo \"$HOME\" 'a b'");
+        browser.awaitText("main", "Pending", "8 tasks, 64 devices", "8 GiB of memory");
+        api.awaitValue("/v1/jobs/mine", "/groups/0/command/2", "echo \"$HOME\" 'a b'");
 
         act("update", "");
-        awaitValue("/v1/jobs/mine", "/held", "true");
+        api.awaitValue("/v1/jobs/mine", "/held", "true");
         browser.awaitText("#actions", "Release");
         act("update", "");
-        awaitValue("/v1/jobs/mine", "/held", "");
+        api.awaitValue("/v1/jobs/mine", "/held", "");
         browser.click("#actions .danger");
         browser.screenshot("confirm");
         browser.click("dialog button[type=button]");
-        awaitValue("/v1/jobs/mine", "/status/phase", "PENDING");
+        api.awaitValue("/v1/jobs/mine", "/status/phase", "PENDING");
         act("cancel", "wrong data");
         browser.awaitText("main", "Cancelled", "wrong data");
+        act("requeue", "");
+        api.awaitValue("/v1/jobs/mine", "/status/phase", "PENDING");
+        act("cancel", "");
+        api.awaitValue("/v1/jobs/mine", "/status/phase", "CANCELLED");
     }
 
     @Test
@@ -377,7 +380,7 @@ class ConsoleOperationsTest {
                 };""");
         browser.click("#submit");
         browser.awaitText("form .error", "does not answer");
-        awaitValue("/v1/jobs/once", "/status/phase", "SUCCEEDED");
+        api.awaitValue("/v1/jobs/once", "/status/phase", "SUCCEEDED");
         browser.click("#submit");
         browser.awaitText("h1", "once");
         assertThat(api.get("/v1/jobs?includeFinished=true&namePrefix=once")

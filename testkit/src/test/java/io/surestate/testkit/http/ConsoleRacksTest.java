@@ -52,7 +52,7 @@ class ConsoleRacksTest {
         agents.startFakeNodes("racks", "4xnvl72");
         browser = new Browser(directory);
         api = new Http(layout, 0, "");
-        awaitValue("/v1/status", "/nodesReady", "72");
+        api.awaitValue("/v1/status", "/nodesReady", "72");
         run("vision", "doomed", 0, TRAYS, "'gpu': 4, 'cpu': 8");
         run("speech", "whisper", TRAYS, 3, "'gpu': 4, 'cpu': 8, 'memory': '64Gi'");
         run("speech", "greedy", TRAYS + 3, 1, "'gpu': 1, 'cpu': 144");
@@ -68,7 +68,7 @@ class ConsoleRacksTest {
         for (int tray = 0; tray < TRAYS; tray++) {
             Files.createFile(files.resolve("down").resolve(tray(tray)));
         }
-        awaitValue("/v1/topology", "/total/outOfService", "81");
+        api.awaitValue("/v1/topology", "/total/outOfService", "81");
     }
 
     @AfterAll
@@ -97,12 +97,6 @@ class ConsoleRacksTest {
 
     private static String tray(int number) {
         return "fake-%05d".formatted(number);
-    }
-
-    private static void awaitValue(String path, String pointer, String value) {
-        await().atMost(Http.PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(api.get(path).json(200).at(pointer).asText()).isEqualTo(value));
     }
 
     private static void run(String tenant, String name, int first, int trays, String resources) {
@@ -173,8 +167,10 @@ class ConsoleRacksTest {
 
     @Test
     void theAlertOfADeadRackLeadsToItsPage() throws IOException {
-        browser.eventually(() -> assertThat(browser.text("#alerts"))
-                .containsPattern("Critical Node suspected nvl-fake-00000 18 of 18 nodes .*? doomed \\d+[sm] "));
+        browser.eventually(
+                () -> assertThat(browser.text("#alerts"))
+                        .containsPattern(
+                                "Critical Node suspected nvl-fake-00000 18 of 18 nodes .*? doomed waits for its nodes \\d+[sm] "));
         browser.follow("nvl-fake-00000");
         browser.awaitText(
                 "main", "Rack nvl-fake-00000", "18 nodes: 18 suspected", "72 out of service", "nvlink=00000000-");
@@ -202,7 +198,11 @@ class ConsoleRacksTest {
         browser.click("#actions .danger");
         browser.type("#reason", "firmware");
         browser.type("#deadline", "2h" + Browser.ENTER);
-        browser.awaitText("main", "18 nodes: 18 draining", "Drain of 18 nodes: firmware");
+        browser.awaitText(
+                "main",
+                "18 nodes: 18 drained",
+                "Drain of 18 nodes: firmware",
+                "Complete: nothing runs on 18 drained nodes");
         assertThat(api.get("/v1/nodes/fake-00053")
                         .json(200)
                         .at("/status/cordon")
@@ -214,20 +214,29 @@ class ConsoleRacksTest {
     }
 
     @Test
-    void aReservedRackIsDueForServiceAndItsWindowIsNotOverwritten() {
+    void aReservedRackIsDueForServiceUntilItsReservationIsCancelled() {
         show("domain?domain=nvl-fake-00054");
         try {
             browser.click("#actions [value='resources:apply']");
+            assertThat(browser.run(
+                                    "const start = document.querySelector('#start'); start.value = '2020-01-01T08:00'; return start.checkValidity()")
+                            .asBoolean())
+                    .isFalse();
             browser.run("document.querySelector('#start').value = '2099-01-01T08:00'");
             browser.type("#duration", "4h");
             browser.type("#name", "team" + Browser.ENTER);
-            browser.awaitText("dialog .error", "team");
+            browser.awaitText("dialog .error", "This name is taken. Choose another.");
             browser.type("#name", "-firmware" + Browser.ENTER);
-            browser.awaitText("#windows", "team-firmware Begins in", "2099-01-01 08:00:00 4h 18: fake-[00054-00071]");
+            browser.awaitText(
+                    "#windows", "team-firmware Begins in", "2099-01-01 08:00:00 ", " 4h 18: fake-[00054-00071]");
             for (String view : List.of("fabric", "nodes?filter=nvl-fake-00054", "node?node=fake-00060")) {
                 show(view);
                 browser.awaitText("main", "nvl-fake-00054 due for service");
             }
+            show("domain?domain=nvl-fake-00054");
+            browser.pressButton("#windows", "Cancel");
+            browser.click("#confirm");
+            browser.awaitText("#windows", "No reservation has any of its nodes");
         } finally {
             api.post(
                             "/v1/resources:delete",
@@ -237,10 +246,45 @@ class ConsoleRacksTest {
     }
 
     @Test
+    void theLegendOfHealthNamesEachEntryOnceAndTheSearchFindsARackAsSsctlPrintsIt() {
+        show("fabric?colour=health");
+        browser.awaitText(".legend", "Cordoned, in use 4", "Cordoned 4");
+        browser.type("#find", "nvlink=nvl-fake-00054" + Browser.ENTER);
+        assertThat(browser.run("return document.querySelector('#find').validationMessage")
+                        .asText())
+                .isEmpty();
+    }
+
+    @Test
+    void theDevicesOfADeadNodeAreNotHealthy() {
+        show("node?node=fake-00007");
+        browser.awaitText("main", "0 NVIDIA GB200 Suspected", "Jobs that its failure has hit", "doomed");
+        assertThat(browser.text("main")).doesNotContain("Healthy");
+    }
+
+    @Test
+    void anOperatorUncordonsARackThatWasCordonedElsewhere() {
+        api.post("/v1/nodes:cordon", "{'nodes': ['nvlink=nvl-fake-00036']}").json(200);
+        show("domain?domain=nvl-fake-00036");
+        browser.awaitText("main", "18 nodes: 18 cordoned");
+        browser.pressButton("#actions", "Uncordon");
+        browser.click("#confirm");
+        browser.awaitText("main", "18 nodes: 18 ready");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"job", "node", "domain", "service", "maintenance", "budget"})
+    void anObjectThatDoesNotExistHasOnlyThatSentence(String kind) {
+        show(kind + "?" + kind + "=absent");
+        browser.eventually(() -> assertThat(browser.text("main").strip())
+                .matches("[\\w ]+ There is no " + kind + " “(default/)?absent”\\."));
+    }
+
+    @Test
     void theListOfJobsHasTheColumnsOfSqueue() {
         String uid =
                 api.get("/v1/jobs/whisper?tenant=speech").json(200).get("uid").asText();
-        show("jobs?filter=nvl-fake-00018");
+        show("jobs?place=nvl-fake-00018");
         browser.eventually(
                 () -> assertThat(browser.text("tbody"))
                         .doesNotContain("doomed")

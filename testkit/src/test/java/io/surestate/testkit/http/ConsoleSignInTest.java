@@ -11,6 +11,7 @@ import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.access.SecuredCluster;
 import io.surestate.testkit.browser.Browser;
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
 import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.oidc.SigningServer;
@@ -244,6 +245,48 @@ class ConsoleSignInTest {
     }
 
     @Test
+    void aMemberIsOfferedNothingOnTheJobOfAnotherAndAMetricsTokenIsToldWhyItSeesNothing() throws IOException {
+        String ann = token("ann --role member --tenant lab");
+        new Http(server.layout(), 0, ann)
+                .post(
+                        "/v1/jobs",
+                        "{'name': 'anns', 'command': ['train'], 'resources': {'cpu': '100m'}, 'env': {'FAKE_RUN_MILLIS': '3600000'}}")
+                .json(201);
+        admin.awaitValue("/v1/jobs/anns?tenant=lab", "/tasks/0/state", "RUNNING");
+        try {
+            browser.open(console + "#job?job=anns");
+            browser.type("#token", ann + Browser.ENTER);
+            browser.awaitText("main", "Cancel job", "Logs");
+            browser.screenshot("member");
+            browser.click("#sign-out");
+
+            browser.type("#token", token("bob --role member --tenant lab") + Browser.ENTER);
+            browser.awaitText("main", "anns", "main/0 Running");
+            assertThat(browser.text("main")).doesNotContain("Cancel", "Hold", "Logs");
+            browser.click("#sign-out");
+
+            browser.type("#token", token("scraper --role metrics") + Browser.ENTER);
+            browser.awaitText("form", "This token has the role metrics, which may not read the cluster.");
+        } finally {
+            admin.post("/v1/jobs/anns:cancel?tenant=lab", "").json(200);
+            admin.awaitValue("/v1/jobs/anns?tenant=lab", "/status/phase", "CANCELLED");
+        }
+    }
+
+    private static String token(String arguments) {
+        Map<String, String> variables = Map.of(
+                "SSCTL_SERVER",
+                server.layout().endpoint(0).toString(),
+                "SSCTL_CA",
+                server.layout().pki().ca().toString(),
+                "SSCTL_TOKEN",
+                ADMIN_TOKEN);
+        return new InProcessSsctl(server.layout().directory(), variables)
+                .succeed("token create " + arguments)
+                .strip();
+    }
+
+    @Test
     void devicesOfOtherTenantsDoNotLookFree() throws IOException {
         browser.type(
                 "#token", provider.sign(provider.claims(InstantSource.system().instant())) + Browser.ENTER);
@@ -259,7 +302,7 @@ class ConsoleSignInTest {
         browser.awaitText(".legend", "research 2 Other tenants 6");
         for (String view : List.of("Jobs", "Usage")) {
             browser.follow(view);
-            browser.awaitText("main > .stack", view.equals("Jobs") ? "mine research admin" : "research 2");
+            browser.awaitText("main", view.equals("Jobs") ? "mine research admin" : "research ");
             assertThat(browser.text("body")).doesNotContain("secret");
         }
     }

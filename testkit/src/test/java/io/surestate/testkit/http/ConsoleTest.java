@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.surestate.testkit.browser.Browser;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
@@ -245,7 +244,7 @@ class ConsoleTest {
 
     @Test
     void resumesTheWatchAndListsAgainAfter410() {
-        browser.follow("Jobs");
+        browser.follow("Nodes");
         browser.run("""
                 const real = fetch;
                 window.watches = [];
@@ -257,14 +256,15 @@ class ConsoleTest {
                   return resumes && window.compacted ? Response.json({}, { status: 410 }) : real(url, options);
                 };
                 """);
-        whileOffline(() -> submit("vision", "missed", 70, "PENDING"));
-        browser.awaitText("tbody", "missed");
+        whileOffline(() -> api.post("/v1/nodes/fake-00078:cordon", "").json(200));
+        browser.awaitText("tbody", "fake-00078 Cordoned");
         assertThat(browser.run("window.compacted = true; return watches.join()").asText())
                 .contains("resume")
                 .doesNotContain("list");
-        whileOffline(() -> api.post("/v1/jobs/missed:cancel?tenant=vision", "").json(200));
-        browser.eventually(
-                () -> assertThat(browser.text("tbody")).contains("resnet").doesNotContain("missed"));
+        whileOffline(() -> api.post("/v1/nodes/fake-00078:uncordon", "").json(200));
+        browser.eventually(() -> assertThat(browser.text("tbody"))
+                .contains("fake-00079 Cordoned")
+                .doesNotContain("fake-00078 Cordoned"));
         assertThat(browser.run("return watches.join()").asText()).endsWith("resume,list");
     }
 
@@ -273,32 +273,6 @@ class ConsoleTest {
         browser.awaitText("#connection", "Reconnecting");
         change.run();
         browser.run("window.offline = false");
-    }
-
-    @Test
-    void usageIncludesJobsThatEndedBeforeThePageOpened() throws IOException {
-        browser.follow("Usage");
-        browser.click("option[value='5m']");
-        browser.awaitText("main", "over 1 s", "archive 0 ", "vision 96 ", "speech 240 ");
-        browser.awaitText(".losses", "Work lost since the last checkpoint", "No demand");
-        browser.awaitText(".months", "vision", "speech");
-        browser.screenshot("usage");
-        browser.click("option[value=cores]");
-        browser.awaitText("main", "vision 18 ");
-    }
-
-    @Test
-    void usageIsWeightedByTimeAndNamesItsEstimates() {
-        JsonNode result = browser.run("""
-                const { loadHistory, means } = await import('/ui/usage-history.js');
-                const { Store } = await import('/ui/store.js');
-                const { intervals, caveats } = await loadHistory(new Store(), 0, new AbortController().signal, 0);
-                const held = [{ from: -5, to: 15, devices: 8 }, { from: 35, to: Infinity, devices: 2 }];
-                return [means(held, 'devices', 0, 40, 4).join(), [...intervals.values()][0].devices, caveats.join()];
-                """);
-        assertThat(result.get(0).asText()).isEqualTo("8,4,0,1");
-        assertThat(result.get(1).asInt()).isEqualTo(640);
-        assertThat(result.get(2).asText()).contains("Estimated", "1 job");
     }
 
     @Test

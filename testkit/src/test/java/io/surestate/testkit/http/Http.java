@@ -1,7 +1,9 @@
 package io.surestate.testkit.http;
 
+import java.util.concurrent.CompletionException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -91,6 +93,13 @@ public final class Http {
 
     public Reply get(String path, String... headers) {
         return send("GET", path, new byte[0], headers);
+    }
+
+    /** Waits until a value of the reply, named by a JSON pointer, has this text. The server may still be starting. */
+    void awaitValue(String path, String pointer, String value) {
+        await().atMost(PATIENCE).ignoreException(CompletionException.class)
+                .untilAsserted(() ->
+                        assertThat(get(path).json(200).at(pointer).asText()).isEqualTo(value));
     }
 
     /** Single quotes in the body become double quotes. */

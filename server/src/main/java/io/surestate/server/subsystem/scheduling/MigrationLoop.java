@@ -228,7 +228,8 @@ public final class MigrationLoop implements Controller {
                 gang.underPressure() ? withoutPressured(offers) : offers,
                 entry);
         if (found.placements().isEmpty()) {
-            return Finding.stays(gang, "fits nowhere else: " + found.reason());
+            return Finding.stays(
+                    gang, "fits nowhere else: " + view.state().shortNames().in(found.reason()));
         }
         return hindrances
                 .ofPlacements(found.placements())

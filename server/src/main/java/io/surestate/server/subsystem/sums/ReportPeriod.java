@@ -26,8 +26,9 @@ record ReportPeriod(long startMillis, long endMillis, UsageKey key) {
             LocalDate day = unit == ChronoUnit.MONTHS ? time.toLocalDate().withDayOfMonth(1) : time.toLocalDate();
             boolean hourly = unit == ChronoUnit.HOURS;
             ZonedDateTime start = hourly ? time.truncatedTo(unit) : day.atStartOfDay(zone);
+
             ZonedDateTime next = hourly
-                    ? time.plusHours(1).truncatedTo(unit)
+                    ? time.plusMinutes(60L - time.getMinute()).truncatedTo(ChronoUnit.MINUTES)
                     : day.plus(1, unit).atStartOfDay(zone);
             UsageKey.Builder key = unit == ChronoUnit.MONTHS
                     ? UsageKey.newBuilder().setMonth(YearMonth.from(day).toString())

@@ -55,7 +55,7 @@ export function onSend(form, errors, send) {
  * @param {string} action.route
  * @param {object} [action.query]
  * @param {object | ((values: object) => object)} [action.body] gets the values of the fields; a function arranges them itself
- * @param {object[]} [action.fields] are the properties of inputs, each with an `id` and a `label`. One with `choices` takes several.
+ * @param {object[]} [action.fields] are the properties of inputs, each with an `id` and a `label`. One with `choices` takes several, or the one that `none` names.
  * @param {number} [action.revision] is that of the object from which a function makes the body
  * @param {boolean} [action.reason] whether a reason can be given
  * @param {boolean} [action.danger]
@@ -70,14 +70,14 @@ export function actionButton(action, signal, done) {
   return button;
 }
 
-function control({ choices, ...properties }) {
+function control({ choices, none, ...properties }) {
   return choices
-    ? h('select', { ...properties, multiple: true }, choices.map((value) => h('option', { value }, value)))
+    ? h('select', { ...properties, multiple: true }, h('option', { value: '', selected: true }, none), choices.map((value) => h('option', { value }, value)))
     : h('input', { ...properties, autocomplete: 'off' });
 }
 
 const describe = ({ code, message }) => describeProblem({ code, detail: message });
-const valueOf = (input) => (input.multiple ? [...input.selectedOptions].map(({ value }) => value) : input.value.trim() || undefined);
+const valueOf = (input) => (input.multiple ? [...input.selectedOptions].map(({ value }) => value).filter(Boolean) : input.value.trim() || undefined);
 
 function confirm({ label, subject, effect, route, query = {}, body, fields = [], reason, danger }, signal, done) {
   const errors = errorBox();

@@ -1,6 +1,6 @@
 // What the console says about rolling maintenances.
 import { age, badge, link, meter, time } from './dom.js';
-import { count, sum, withLocalTimes } from './format.js';
+import { count, plural, sum, withLocalTimes } from './format.js';
 import { Table } from './table.js';
 
 const batchesOf = ({ status }) => status.batches ?? [];
@@ -25,7 +25,7 @@ export function progressOf(maintenance) {
   const batches = batchesOf(maintenance);
   const updated = sum(batches.filter(({ phase }) => phase === 'DONE'), ({ nodes, missed = [] }) => nodes.length - missed.length);
   const all = sum(batches, ({ nodes }) => nodes.length);
-  return meter(updated, all, `${count(updated)} of ${count(all)} nodes`);
+  return meter(updated, all, `${count(updated)} of ${plural(all, 'node')}`);
 }
 
 export function unavailableOf(maintenance) {

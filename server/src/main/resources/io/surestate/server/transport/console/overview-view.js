@@ -65,6 +65,7 @@ export function overviewView({ store, topology, tenant, signal }) {
   }
 
   function refresh() {
+    if (reply) queue.show(entriesOf(reply).slice(0, ROWS));
     if (!polled || !store.loaded) return;
     const nodes = [...store.nodes.values()];
     update(tiles, figures(polled.status, polled.totals, nodes));
@@ -96,7 +97,7 @@ export function overviewView({ store, topology, tenant, signal }) {
   
   poll(() => queueInterval(reply), signal, queueErrors, async () => {
     reply = await get('queue', { limit: ROWS, allowPartial: true }, signal);
-    queue.show(entriesOf(reply).slice(0, ROWS));
+    refresh();
     const largest = largestFirst(reply.tenants).slice(0, ROWS);
     colourTenants(largest.map(({ name }) => name));
     tenants.show(largest);

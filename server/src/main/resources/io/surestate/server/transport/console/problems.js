@@ -18,6 +18,8 @@ function sentences({ code, detail }) {
     case 'PERMISSION_DENIED': return ['You may not do this', found];
     case 'ALREADY_EXISTS': return ['This name is taken', 'Choose another'];
     case 'GENERATION_MISMATCH': return ['Somebody has changed this meanwhile', 'Go back and look at it again'];
+    case 'NOT_LEADER': case 'UNAVAILABLE': case 'DEADLINE_EXCEEDED':
+      return ['The cluster cannot answer right now', `It reports “${[subject, found].filter(Boolean).join(': ')}”`];
     case 'NOT_FOUND': return wanted ? [`There is no ${fieldName(subject)} ${value}`] : [detail];
     case 'INVALID_ARGUMENT':
       if (!subject || !wanted) return [detail.replace(/^body:\d+: /, '')];

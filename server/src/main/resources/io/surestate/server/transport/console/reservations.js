@@ -39,7 +39,7 @@ export const reserveAction = (path, tenants) => ({
     { id: 'name', label: 'Name', required: true, placeholder: 'firmware' },
     futureTime('start', 'Start (without one, it begins at once)'),
     { id: 'duration', label: 'Duration', required: true, placeholder: 'Such as 4h' },
-    { id: 'tenants', label: 'Tenants that may use it (without any, it is for maintenance)', choices: tenants },
+    { id: 'tenants', label: 'Tenants that may use it', choices: tenants, none: 'None: it is for maintenance' },
   ],
   // With the revision 0, the server refuses to replace a reservation of the same name.
   body: ({ start, ...window }) =>

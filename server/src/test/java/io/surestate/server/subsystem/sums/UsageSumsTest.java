@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the sums with a plain model, which counts each second for which a task holds its allocation. */
@@ -210,6 +211,37 @@ class UsageSumsTest {
                     .isEqualTo(expected(ends[0], end));
         }
         assertThat(reported(server, 0, Long.MAX_VALUE)).isNotEmpty().isEqualTo(expected(0, Long.MAX_VALUE));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"USAGE_DIMENSION_HOUR", "USAGE_DIMENSION_DAY"})
+    void theSumsOfEachHourAndDayAgreeWithTheModel(UsageDimension step) {
+        start(FeatureLevels.NEWEST);
+        // The work begins half an hour before a local midnight.
+        cluster.server.jumpWall(1_100 * DAY + 36 * HALF_HOUR);
+        advance(70);
+        work(new Random(1), false);
+        long length = step == UsageDimension.USAGE_DIMENSION_HOUR ? 2 * HALF_HOUR : DAY;
+        long start = model.values().stream().mapToLong(held -> held.untilMillis() - 1_000 * held.seconds()).min().orElseThrow() + 1_000;
+        long end = start + 40 * length;
+
+        List<UsageSum> sums =
+                sums(cluster.server, window(start, end).addBy(step)).getSumsList();
+
+        assertThat(sums).hasSizeGreaterThan(1).allSatisfy(sum -> {
+            long from = sum.getKey().getStartMillis();
+            assertThat(sum.getAmounts().getCpuMillisHeld())
+                    .isEqualTo(expectedCpu(Math.max(start, from), Math.min(end, from + length)));
+        });
+        assertThat(sums.stream()
+                        .mapToLong(sum -> sum.getAmounts().getCpuMillisHeld())
+                        .sum())
+                .isEqualTo(expectedCpu(start, end));
+        assertThatThrownBy(() -> sums(cluster.server, window(0, 0).addBy(step))).hasMessageContaining("of the window");
+    }
+
+    private long expectedCpu(long start, long end) {
+        return expected(start, end).values().stream().mapToLong(List::getLast).sum();
     }
 
     private void raiseLevel() {
