@@ -23,6 +23,7 @@ def addresses(site: FaultySite):
     yield "fabric-use", "fabric?colour=use"
     yield "finished-jobs", "jobs?show=finished"
     yield "rack", "domain?domain=" + quote(site.api.call("topology")["domains"][2]["path"])
+    yield "tenant", "tenant?tenant=language"
     yield "node", "node?node=" + tray(0, 0)
     yield "job", "job?job=" + site.a_job()
 

@@ -94,10 +94,7 @@ class ConsoleCalendarTest {
         start("january");
         finish("january");
         Duration ahead = setClock(MIDNIGHT.minusSeconds(1));
-        await().atMost(Http.PATIENCE)
-                .until(() -> Instant.parse(
-                                api.get("/v1/status").json(200).get("time").asText())
-                        .isAfter(MIDNIGHT.plusSeconds(1)));
+        await().atMost(Http.PATIENCE).until(() -> Instant.now().plus(ahead).isAfter(MIDNIGHT.plusSeconds(1)));
         start("february");
         finish("february");
         finish("night");

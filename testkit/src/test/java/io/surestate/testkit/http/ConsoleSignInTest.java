@@ -116,7 +116,7 @@ class ConsoleSignInTest {
     private static void submit(String tenant, String name, int gpus) {
         admin.post(
                         "/v1/jobs?tenant=" + tenant,
-                        "{'name': '%s', 'resources': {'gpu': %d}, 'command': ['train'], 'env': {'FAKE_RUN_MILLIS': '3600000'}}"
+                        "{'name': '%s', 'resources': {'gpu': %d, 'cpu': 1, 'memory': '1Gi'}, 'command': ['train'], 'env': {'FAKE_RUN_MILLIS': '3600000'}}"
                                 .formatted(name, gpus))
                 .json(201);
     }

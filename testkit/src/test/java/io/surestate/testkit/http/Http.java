@@ -1,6 +1,5 @@
 package io.surestate.testkit.http;
 
-import java.util.concurrent.CompletionException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +23,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,7 +97,8 @@ public final class Http {
 
     /** Waits until a value of the reply, named by a JSON pointer, has this text. The server may still be starting. */
     void awaitValue(String path, String pointer, String value) {
-        await().atMost(PATIENCE).ignoreException(CompletionException.class)
+        await().atMost(PATIENCE)
+                .ignoreException(CompletionException.class)
                 .untilAsserted(() ->
                         assertThat(get(path).json(200).at(pointer).asText()).isEqualTo(value));
     }

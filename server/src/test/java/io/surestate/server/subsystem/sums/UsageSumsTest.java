@@ -222,7 +222,11 @@ class UsageSumsTest {
         advance(70);
         work(new Random(1), false);
         long length = step == UsageDimension.USAGE_DIMENSION_HOUR ? 2 * HALF_HOUR : DAY;
-        long start = model.values().stream().mapToLong(held -> held.untilMillis() - 1_000 * held.seconds()).min().orElseThrow() + 1_000;
+        long start = model.values().stream()
+                        .mapToLong(held -> held.untilMillis() - 1_000 * held.seconds())
+                        .min()
+                        .orElseThrow()
+                + 1_000;
         long end = start + 40 * length;
 
         List<UsageSum> sums =
