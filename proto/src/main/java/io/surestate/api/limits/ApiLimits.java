@@ -49,6 +49,9 @@ public interface ApiLimits {
     /** A field of a job filter has at most this many values. */
     int FILTER_VALUES_MAX = 1_000;
 
+    /** A search gathers fewer uids than this for a name prefix. If more finished jobs have the prefix, it reads every job instead. */
+    int NAME_MATCHES_MAX = 2_000_000;
+
     /** A summary of jobs keeps at most this many variables. */
     int SUMMARY_VARIABLES_MAX = 64;
 

@@ -71,6 +71,9 @@ public interface HistoryReader {
     /** Returns a cursor over the finished jobs that lived in a window and, if one is given, have a term. */
     UidCursor jobUids(Optional<JobTerm> term, Period window, Order order);
 
+    /** Returns a cursor over the finished jobs whose names begin with a prefix, in these tenants or, without any, in all. */
+    NameCursor jobsNamed(List<String> tenants, String prefix, Order order);
+
     /** Visits the changes of capacity, the newest first, while the visitor returns true. */
     void visitCapacityChanges(Predicate<CapacityChange> visitor);
 

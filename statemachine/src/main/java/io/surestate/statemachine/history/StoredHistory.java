@@ -263,6 +263,11 @@ record StoredHistory(
     }
 
     @Override
+    public NameCursor jobsNamed(List<String> tenants, String prefix, Order order) {
+        return new NameCursor(store, tenants.isEmpty() ? tenants(Integer.MAX_VALUE) : tenants, prefix, order);
+    }
+
+    @Override
     public void visitCapacityChanges(Predicate<CapacityChange> visitor) {
         store.scanBack(
                 Family.HISTORY,

@@ -60,6 +60,11 @@ public final class HistoryRows {
         return new KeyWriter(NAME).text(tenant).done();
     }
 
+    /** Returns the prefix of a tenant's rows whose names begin with a text. Names have no zero byte. */
+    public static ByteString namesBeginning(String tenant, String text) {
+        return names(tenant).concat(ByteString.copyFromUtf8(text));
+    }
+
     /** The tenant in the key of such a row. Names of tenants have no zero byte. */
     public static String tenantOfName(ByteString key) {
         String text = key.substring(names().size()).toStringUtf8();

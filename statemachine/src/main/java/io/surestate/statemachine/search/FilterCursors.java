@@ -3,6 +3,7 @@ package io.surestate.statemachine.search;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.history.NameCursor;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.history.UidCursor;
 import io.surestate.statemachine.row.IndexRows.Period;
@@ -26,8 +27,24 @@ record FilterCursors(StateView view, JobFilter filter, Scope scope, Order order)
                             .map(JobTerm::of))
             .toList();
 
+    /** Returns the cursor over the names of finished jobs, if the search needs one. */
+    Optional<NameCursor> names() {
+        List<String> tenants = filter.getTenant().isEmpty() ? filter.getTenantsList() : List.of(filter.getTenant());
+        return filter.getNamePrefix().isEmpty() || scope == Scope.LIVE
+                ? Optional.empty()
+                : Optional.of(view.history().jobsNamed(tenants, filter.getNamePrefix(), order));
+    }
+
+    /** Returns at least one cursor. That of names comes last, since it needs the others to propose jobs. */
+    List<UidCursor> with(List<JobTerm> visible, Optional<NameCursor> names) {
+        return Stream.concat(
+                        ofTerms(visible).stream(),
+                        names.map(finished -> union(Stream.of(allLive()), Stream.of(finished))).stream())
+                .toList();
+    }
+
     /** Returns at least one cursor. Those that are likely to be short come first. */
-    List<UidCursor> with(List<JobTerm> visible) {
+    private List<UidCursor> ofTerms(List<JobTerm> visible) {
         List<UidCursor> cursors = new ArrayList<>();
         if (filter.getUidsCount() > 0) {
             TreeSet<String> uids = new TreeSet<>(filter.getUidsList());
@@ -55,9 +72,12 @@ record FilterCursors(StateView view, JobFilter filter, Scope scope, Order order)
                 .filter(terms -> !terms.isEmpty() && terms.stream().allMatch(JobTerm::isIndexed))
                 .forEach(terms -> cursors.add(anyOf(terms, terms)));
         return cursors.isEmpty()
-                ? List.of(union(
-                        Stream.of(UidCursor.of(view.state().jobUids(), order)), Stream.of(finished(Optional.empty()))))
+                ? List.of(union(Stream.of(allLive()), Stream.of(finished(Optional.empty()))))
                 : cursors;
+    }
+
+    private UidCursor allLive() {
+        return UidCursor.of(view.state().jobUids(), order);
     }
 
     private static List<JobTerm> terms(Field field, List<String> values) {

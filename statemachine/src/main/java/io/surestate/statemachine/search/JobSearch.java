@@ -4,6 +4,7 @@ import io.surestate.api.JobFilters;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.history.NameCursor;
 import io.surestate.statemachine.history.Order;
 import io.surestate.statemachine.history.UidCursor;
 import io.surestate.statemachine.state.JobEntry;
@@ -15,8 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * Finds the jobs that pass a filter, in the order of their uids. It intersects one list of an index for each field, by letting each
- * list skip to where the others are. So it reads only the jobs that it returns, unless the filter has a name prefix or labels. It may
- * read the store. Not thread-safe.
+ * list skip to where the others are. So it reads few jobs that it does not return, unless the filter has labels. It may read the
+ * store. Not thread-safe.
  */
 public final class JobSearch {
     /** Says among which jobs a search looks. */
@@ -30,6 +31,7 @@ public final class JobSearch {
     private final Scope scope;
     private final Order order;
     private final List<UidCursor> cursors;
+    private final Optional<NameCursor> names;
     private final Predicate<Job> filter;
 
     /** All jobs before this position have been examined. */
@@ -49,7 +51,9 @@ public final class JobSearch {
         this.view = view;
         this.scope = scope;
         this.order = order;
-        this.cursors = new FilterCursors(view, filter, scope, order).with(visible);
+        FilterCursors indexes = new FilterCursors(view, filter, scope, order);
+        this.names = indexes.names();
+        this.cursors = indexes.with(visible, names);
         this.filter = JobFilters.of(filter).and(new NodeFilter(view, filter.getNodesList()));
         this.position = after.isEmpty() ? order.start() : order.next(after);
     }
@@ -86,6 +90,7 @@ public final class JobSearch {
         }
         Optional<Job> finished = view.history().job(uid);
         storeBytes += finished.map(Job::getSerializedSize).orElse(0);
+        finished.ifPresent(job -> names.ifPresent(cursor -> cursor.examined(job.getName())));
         return finished;
     }
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A search through the indexes finds what a scan of all jobs finds, and reads little else. */
@@ -173,7 +174,7 @@ class JobSearchTest {
     /** Each day has 50 jobs of 10 users, of which a tenth stay in the queue. One job of the first day ends on the last. */
     private static long costOfOneUsersDay(int days) {
         AtomicLong rows = new AtomicLong();
-        StateEngine engine = StateEngine.open(new Counting(new InMemoryStateStore(), rows));
+        StateEngine engine = StateEngine.open(new Counting(new InMemoryStateStore(), rows, new AtomicLong()));
         apply(engine, 1, Commands.init(), owned("long", "user-3"));
         for (int n = 0; n < days * 50; n++) {
             long time = n * DAY_MILLIS / 50 + 2;
@@ -194,6 +195,59 @@ class JobSearchTest {
         }
         assertThat(found).hasSize(6).last().extracting(Job::getName).isEqualTo("long");
         return rows.get();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 6", "vision, 3"})
+    void aRareNameCostsTheSameInAnyHistory(String tenant, int matches) {
+        JobFilter filter =
+                JobFilter.newBuilder().setTenant(tenant).setNamePrefix("old-").build();
+
+        Cost few = costOfSearch(6, 1_000, filter, matches);
+        Cost many = costOfSearch(6, 3_000, filter, matches);
+
+        assertThat(many).isEqualTo(few);
+    }
+
+    @Test
+    void aCommonNameIsFoundBehindOthersWithoutReadingThem() {
+        JobFilter filter = JobFilter.newBuilder().setNamePrefix("old-").build();
+
+        assertThat(costOfSearch(2_000, 2_000, filter, 50).jobs()).isLessThan(100);
+    }
+
+    @Test
+    void aNameOfTheNewestJobsIsFoundWithoutReadingAllItsRows() {
+        JobFilter filter = JobFilter.newBuilder().setNamePrefix("new-").build();
+
+        assertThat(costOfSearch(0, 2_000, filter, 50).rows()).isLessThan(200);
+    }
+
+    private record Cost(long rows, long jobs) {}
+
+    /** Finishes jobs named old-N and then jobs named new-N, in two tenants by turns, and finds the newest that pass the filter. */
+    private static Cost costOfSearch(int old, int recent, JobFilter filter, int wanted) {
+        Counting store = new Counting(new InMemoryStateStore(), new AtomicLong(), new AtomicLong());
+        StateEngine engine = StateEngine.open(store);
+        apply(engine, 1, Commands.init());
+        for (int n = 0; n < old + recent; n++) {
+            String name = (n < old ? "old-" : "new-") + n;
+            String tenant = RandomHistory.TENANTS.get(n % 2);
+            Envelope.Builder submit = owned(name, "alice").toBuilder();
+            submit.getSubmitJobBuilder().getJobBuilder().setTenant(tenant);
+            Envelope.Builder cancel = Commands.cancel(name).toBuilder();
+            cancel.getCancelJobBuilder().setTenant(tenant);
+            apply(engine, n + 2, submit.build(), cancel.build());
+        }
+        store.rows().set(0);
+        store.gets().set(0);
+        JobSearch search = new JobSearch(engine.view(), filter, List.of(), Scope.FINISHED, Order.NEWEST_FIRST, "");
+        List<Job> found = new ArrayList<>();
+        while (!search.hasEnded() && found.size() < 50) {
+            search.step().ifPresent(found::add);
+        }
+        assertThat(found).hasSize(wanted);
+        return new Cost(store.rows().get(), store.gets().get());
     }
 
     private static Envelope owned(String name, String owner) {
@@ -271,7 +325,7 @@ class JobSearchTest {
         for (int fields = random.nextInt(4); fields > 0; fields--) {
             Job job = history.pick(all);
             Period window = window(history, random);
-            switch (random.nextInt(11)) {
+            switch (random.nextInt(13)) {
                 case 0 -> filter.addOwners(history.pick(RandomHistory.OWNERS));
                 case 1 -> filter.setTenant(history.pick(RandomHistory.TENANTS));
                 case 2 -> filter.addTenants(history.pick(RandomHistory.TENANTS));
@@ -284,17 +338,22 @@ class JobSearchTest {
                             .addUids(history.pick(all).getUid())
                             .addUids("17");
                 case 8 -> filter.addArrayUids(job.getElement().getArrayUid());
+                case 9, 10 -> {
+                    int length = job.getName().length();
+                    filter.setNamePrefix(job.getName().substring(0, length - random.nextInt(4)));
+                }
                 default -> filter.setStartMillis(window.fromMillis()).setEndMillis(window.toMillis());
             }
         }
         return filter.build();
     }
 
-    /** Counts the rows that are read. */
-    private record Counting(StateStore store, AtomicLong rows) implements StateStore {
+    /** Counts the rows that are read, and those of them that are read by their key. */
+    private record Counting(StateStore store, AtomicLong rows, AtomicLong gets) implements StateStore {
         @Override
         public Optional<ByteString> get(Family family, ByteString key) {
             rows.incrementAndGet();
+            gets.incrementAndGet();
             return store.get(family, key);
         }
 
