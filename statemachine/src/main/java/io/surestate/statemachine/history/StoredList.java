@@ -15,6 +15,9 @@ final class StoredList implements UidCursor {
     private static final int FIRST_BATCH_ROWS = 16;
     private static final int BATCH_ROWS_MAX = 256;
 
+    /** A caller that skips more rows than this at a time is served sooner by a new scan than by a long batch. */
+    private static final int ROWS_PER_USE = 16;
+
     private final RowReader store;
     private final ByteString list;
     private final BlockRanges.View blocks;
@@ -23,6 +26,10 @@ final class StoredList implements UidCursor {
     private final Deque<String> batch = new ArrayDeque<>();
     private int batchRows = FIRST_BATCH_ROWS;
     private int rowsLeft;
+
+    /** This counts the seeks since the last read, and the rows of that read which were outside the window. */
+    private long uses;
+
     private boolean ended;
 
     StoredList(RowReader store, ByteString list, BlockRanges.View blocks, Period window, Order order) {
@@ -35,6 +42,7 @@ final class StoredList implements UidCursor {
 
     @Override
     public Optional<String> seek(String position) {
+        uses++;
         while (!batch.isEmpty() && order.compare(batch.element(), position) < 0) {
             batch.remove();
         }
@@ -46,8 +54,9 @@ final class StoredList implements UidCursor {
     }
 
     private void read(String from) {
-        rowsLeft = batchRows;
-        batchRows = Math.min(BATCH_ROWS_MAX, 2 * batchRows);
+        rowsLeft = (int) Math.min(batchRows, ROWS_PER_USE * uses);
+        batchRows = Math.min(BATCH_ROWS_MAX, 2 * rowsLeft);
+        uses = 0;
         if (order == Order.OLDEST_FIRST) {
             store.scan(Family.INDEX, list, IndexRows.entry(list, from), this::add);
         } else {
@@ -60,6 +69,8 @@ final class StoredList implements UidCursor {
         ended = --rowsLeft > 0;
         if (!ended || Period.of(value).overlaps(window)) {
             batch.add(key.substring(list.size()).toStringUtf8());
+        } else {
+            uses++;
         }
         return ended;
     }

@@ -223,9 +223,22 @@ class JobSearchTest {
         assertThat(costOfSearch(0, 2_000, filter, 50).rows()).isLessThan(200);
     }
 
+    @Test
+    void aShortListSkipsMostRowsOfALongOne() {
+        JobFilter filter = JobFilter.newBuilder()
+                .addOwners("bob")
+                .addPhases(JobPhase.JOB_PHASE_CANCELLED)
+                .build();
+
+        assertThat(costOfSearch(0, 3_000, filter, 30).rows()).isLessThan(1_000);
+    }
+
     private record Cost(long rows, long jobs) {}
 
-    /** Finishes jobs named old-N and then jobs named new-N, in two tenants by turns, and finds the newest that pass the filter. */
+    /**
+     * Cancels jobs named old-N and then jobs named new-N, in two tenants by turns, and finds the newest that pass the filter. One in a
+     * hundred is bob's.
+     */
     private static Cost costOfSearch(int old, int recent, JobFilter filter, int wanted) {
         Counting store = new Counting(new InMemoryStateStore(), new AtomicLong(), new AtomicLong());
         StateEngine engine = StateEngine.open(store);
@@ -233,7 +246,7 @@ class JobSearchTest {
         for (int n = 0; n < old + recent; n++) {
             String name = (n < old ? "old-" : "new-") + n;
             String tenant = RandomHistory.TENANTS.get(n % 2);
-            Envelope.Builder submit = owned(name, "alice").toBuilder();
+            Envelope.Builder submit = owned(name, n % 100 == 0 ? "bob" : "alice").toBuilder();
             submit.getSubmitJobBuilder().getJobBuilder().setTenant(tenant);
             Envelope.Builder cancel = Commands.cancel(name).toBuilder();
             cancel.getCancelJobBuilder().setTenant(tenant);
