@@ -112,6 +112,47 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- This puts xterm.js among the console's files. The lock file has each package's checksum, and none of their scripts runs. -->
+            <id>console-libraries</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>generate-resources</phase>
+            <configuration>
+              <target xmlns:unless="ant:unless">
+                <property name="npm" value="${project.build.directory}/npm" />
+                <property name="xterm" value="${npm}/node_modules/@xterm" />
+                <property name="console" value="${project.build.outputDirectory}/io/surestate/server/transport/console" />
+                <copy todir="${npm}">
+                  <fileset dir="src/main/npm" />
+                </copy>
+                <uptodate property="installed" targetfile="${npm}/node_modules/.package-lock.json">
+                  <srcfiles dir="src/main/npm" />
+                </uptodate>
+                <exec dir="${npm}" executable="npm" failifexecutionfails="false" resultproperty="npm.exit" unless:set="installed">
+                  <arg line="ci --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund --loglevel=error" />
+                </exec>
+                <condition property="installed">
+                  <equals arg1="${npm.exit}" arg2="0" />
+                </condition>
+                <fail message="'npm ci' failed in ${npm} (expected: Node.js 26 or newer with npm, and a registry that answers)" unless="installed" />
+                <copy file="${xterm}/xterm/lib/xterm.mjs" tofile="${console}/xterm.js" />
+                <copy file="${xterm}/xterm/css/xterm.css" tofile="${console}/xterm.css" />
+                <copy file="${xterm}/addon-fit/lib/addon-fit.mjs" tofile="${console}/xterm-fit.js" />
+                <copy file="${xterm}/addon-search/lib/addon-search.mjs" tofile="${console}/xterm-search.js" />
+                <copy todir="${project.build.outputDirectory}/META-INF/licenses/xterm">
+                  <fileset dir="${xterm}" includes="*/LICENSE" />
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>

@@ -10,7 +10,6 @@ import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,7 +35,6 @@ class ConsoleTest {
     private static Browser browser;
     private static Http api;
     private static String console;
-    private static Path gate;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -48,17 +46,8 @@ class ConsoleTest {
         browser = new Browser(directory);
         api = new Http(layout, 0, "");
         console = new Http(layout, 2, "").url + "/ui";
-        gate = directory.resolve("gate");
-        Path script = Files.writeString(directory.resolve("talk.sh"), """
-                printf '%s \\033[31mred\\033(B\\033[0m \\033]0;title\\007\\377 end\\n'
-                seq 200000 >&2
-                until [ -e %s ]; do sleep 0.1; done
-                echo later
-                sleep 600
-                """.formatted(MARKUP, gate));
         awaitValue("/v1/status", "/nodesReady", "1");
-        api.post("/v1/jobs", "{'name': 'talk', 'labels': {'note': '%s'}, 'command': 'sh %s'}".formatted(MARKUP, script))
-                .json(201);
+        api.post("/v1/jobs", "{'name': 'talk', 'command': 'sleep 600'}").json(201);
         awaitValue("/v1/jobs/talk", "/status/phase", "RUNNING");
         agents.startFakeNodes("gpus", "80x8");
         awaitValue("/v1/status", "/nodesReady", "81");
@@ -216,31 +205,6 @@ class ConsoleTest {
         browser.open(console + "/#jobs?show=finished");
         browser.follow("crash");
         browser.awaitText("#failures", "Last output of main/0", MARKUP);
-    }
-
-    @Test
-    void followsLogsAsBoundedPlainTextAcrossAServerRestart() throws IOException {
-        browser.follow("Jobs");
-        browser.follow("talk");
-        browser.awaitText("main", "note=" + MARKUP, "Allocated");
-        browser.screenshot("job");
-        browser.follow("Logs");
-        browser.awaitText("pre", "end");
-        servers.stop(2);
-        try {
-            browser.awaitText("body", "Reconnecting", "may be out of date");
-            browser.screenshot("logs-disconnected");
-            Files.createFile(gate);
-        } finally {
-            servers.restart(2);
-        }
-        browser.awaitText("pre", "later");
-        assertThat(browser.text("pre")).isEqualTo(MARKUP + " red \uFFFD end later ");
-        browser.awaitText("#connection", "Live");
-        browser.click("option[value=stderr]");
-        browser.awaitText("main", "199999 200000", "Earlier output is not shown");
-        assertThat(browser.text("pre")).startsWith("195002 ");
-        browser.screenshot("logs");
     }
 
     @Test

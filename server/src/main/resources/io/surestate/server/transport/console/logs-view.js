@@ -1,71 +1,87 @@
-import { get, path, request } from './api.js';
+import { get, path } from './api.js';
 import { badge, choice, errorBox, h, jobLink, labelled, note, spacer, toolbar, update } from './dom.js';
-import { plainOutput } from './format.js';
-import { chunks, HttpError } from './http.js';
-import { sleep, whileVisible } from './timers.js';
+import { bytes, count } from './format.js';
+import { HttpError } from './http.js';
+import { logDownload } from './log-download.js';
+import { isAbsence, problem } from './log-problems.js';
+import { logSearch } from './log-search.js';
+import { LogSource, TAIL_BYTES } from './log-source.js';
+import { poll, sleep, whileVisible } from './timers.js';
 
-/** In bytes when requested, in characters when kept. */
-const TAIL_SIZE = 256 << 10;
-const LINES_MAX = 5_000;
-const RENDER_INTERVAL_MS = 200;
+const LINES_MAX = 50_000;
 const RETRY_MS = 2_000;
+const ATTEMPTS_POLL_MS = 3_000;
 
-/** Shows the end of a growing text, and scrolls with it unless the user has scrolled up. */
-class Tail {
-  element = h('pre', { className: 'panel', tabIndex: 0, role: 'region', ariaLabel: 'Task output' });
-  notice = h('p', { className: 'muted', hidden: true }, 'Earlier output is not shown; ssctl job logs prints it.');
-  #text = '';
-  #timer = null;
-
-  clear() {
-    this.#text = this.element.textContent = '';
-    this.notice.hidden = true;
-  }
-
-  append(text) {
-    if (this.#text.length + text.length > TAIL_SIZE) this.notice.hidden = false;
-    this.#text = (this.#text + text).slice(-TAIL_SIZE);
-    this.#timer ??= setTimeout(() => this.#render(), RENDER_INTERVAL_MS);
-  }
-
-  #render() {
-    this.#timer = null;
-    const { scrollHeight, scrollTop, clientHeight } = this.element;
-    const lines = plainOutput(this.#text).split('\n');
-    if (lines.length > LINES_MAX) this.notice.hidden = false;
-    this.element.textContent = lines.slice(-LINES_MAX).join('\n');
-    if (scrollHeight - scrollTop - clientHeight < 60) this.element.scrollTop = this.element.scrollHeight;
-  }
-}
+/** Returns the newest attempt that has come to a node. A task that waits for a retry has the number of its next attempt. */
+const newestAttempt = (task) => task && Math.max(1, task.attempt - (task.node ? 0 : 1));
 
 /** @param {import('./main.js').Context} context */
-export function logsView({ params: { job, tenant, group, index }, signal }) {
+export function logsView({ params, signal }) {
+  const { job, tenant, group, index } = params;
   const errors = errorBox();
   const subject = note();
   const state = h('span', { id: 'stream', role: 'status' });
-  const source = choice('source', { stdout: 'Standard output', stderr: 'Standard error' }, restart);
-  const tail = new Tail();
+  const attempts = choice('attempt', params.attempt ? { [params.attempt]: params.attempt } : {}, restart);
+  const sources = choice('source', { stdout: 'Standard output', stderr: 'Standard error' }, restart);
+  const limit = h('p', { id: 'limit', className: 'muted', hidden: true },
+    `Some output is not shown or searched: this page loads the last ${bytes(TAIL_BYTES)} and keeps ${count(LINES_MAX)} lines. `,
+    'Download has all that the node keeps.');
+  const screen = h('div', {});
+  const chosenSource = () => new LogSource(params, attempts.value || undefined, sources.value);
+  let jobName = job;
+  let terminal;
   let reader = new AbortController();
 
-  /** Reads to the end of the attempt, and advances the position so that a retry continues there. */
-  async function read(position, connection) {
-    if (!position.attempt) {
-      const found = await get(path`jobs/${job}`, { tenant }, connection);
-      position.attempt = found.tasks?.findLast((task) => task.group === group && task.index === Number(index))?.attempt;
-      update(subject, jobLink(found), `, task ${group}/${index}`, position.attempt && `, attempt ${position.attempt}`);
-    }
-    const query = { tenant, source: source.value, attempt: position.attempt, offset: position.offset, follow: true };
-    const response = await request(path`jobs/${job}/tasks/${group}/${index}/output`, query, connection);
-    const start = response.headers.get('Surestate-Offset');
-    // Without the header, a position counted from the end stays unknown, and a retry reads the tail again.
-    if (position.offset < 0) tail.clear();
-    if (Number(start) > Math.max(0, position.offset)) tail.notice.hidden = false;
-    if (start !== null) position.offset = Number(start);
-    update(errors);
-    update(state, badge('FOLLOWING'));
-    for await (const bytes of chunks(response.body)) {
-      if (position.offset >= 0) position.offset += bytes.length;
-      tail.append(position.decoder.decode(bytes, { stream: true }));
+  /** Reads the job, and offers its task's attempts. Returns whether the chosen attempt is still to start. */
+  async function describe(connection) {
+    const found = await get(path`jobs/${job}`, { tenant }, connection);
+    const task = found.tasks?.findLast((each) => each.group === group && each.index === Number(index));
+    const chosen = attempts.value || newestAttempt(task);
+    const numbers = Array.from({ length: newestAttempt(task) ?? 0 }, (_, i) => i + 1);
+    if (chosen && !numbers.includes(Number(chosen))) numbers.push(chosen);
+    update(attempts, numbers.map((value) => h('option', { value }, value)));
+    attempts.value = chosen;
+    jobName = found.name;
+    update(subject, jobLink(found), `, task ${group}/${index}`);
+    return Number(chosen) === task?.attempt && !task.started && !task.finished && !found.status.finished;
+  }
+
+  /** Shows the chosen output to its end, over as many connections as that takes. */
+  async function follow(LogTerminal, active) {
+    let source;
+    let shown = new AbortController();
+    while (!active.aborted) {
+      let absent = 'There is no such job.';
+      let starting = false;
+      try {
+        await whileVisible(active, async (connection) => {
+          starting = await describe(connection);
+          absent = 'There is no log of this attempt. It never ran, or its node no longer keeps the log.';
+          source ??= chosenSource();
+          const { anew, texts } = await source.follow(connection);
+          if (anew) {
+            shown.abort();
+            shown = new AbortController();
+            connection.throwIfAborted();
+            terminal = new LogTerminal(screen, LINES_MAX, AbortSignal.any([active, shown.signal]));
+          }
+          update(errors);
+          update(state, badge('FOLLOWING'));
+          for await (const text of texts) {
+            await terminal.write(text);
+            connection.throwIfAborted();
+            limit.hidden = !source.incomplete && !terminal.full;
+          }
+        });
+        return update(state, badge('END_OF_OUTPUT'));
+      } catch (error) {
+        if (active.aborted) return;
+        const waits = starting && isAbsence(error);
+        if (error instanceof HttpError) update(errors, !waits && problem(error, absent));
+        if (error instanceof HttpError && !error.transient && !waits) return update(state);
+        update(state, waits ? 'The task has not started yet.' : badge('RECONNECTING'));
+        await sleep(RETRY_MS);
+      }
     }
   }
 
@@ -73,28 +89,24 @@ export function logsView({ params: { job, tenant, group, index }, signal }) {
     reader.abort();
     reader = new AbortController();
     const active = AbortSignal.any([signal, reader.signal]);
-    const position = { attempt: undefined, offset: -TAIL_SIZE, decoder: new TextDecoder() };
-    tail.clear();
+    terminal = undefined;
+    limit.hidden = true;
+    update(errors);
     update(state, badge('WAITING_FOR_OUTPUT'));
-    while (!active.aborted) {
-      try {
-        await whileVisible(active, (connection) => read(position, connection));
-        return update(state, badge('END_OF_OUTPUT'));
-      } catch (error) {
-        if (active.aborted) return;
-        if (error instanceof HttpError) update(errors, error.message);
-        if (error instanceof HttpError && !error.transient) return update(state);
-        update(state, badge('RECONNECTING'));
-        await sleep(RETRY_MS);
-      }
-    }
+    const library = await import('./terminal.js').catch(() => null);
+    if (!library) return update(errors, 'The terminal could not be loaded. Load this page again.');
+    await follow(library.LogTerminal, active);
+    poll(ATTEMPTS_POLL_MS, active, errorBox(), () => describe(active));
   }
 
   restart();
   return [
-    toolbar('Logs', subject, state, spacer(), labelled('Source', source), h('button', { onclick: restart }, 'Reload')),
+    toolbar('Logs', subject, state, spacer(), labelled('Attempt', attempts), labelled('Source', sources),
+      h('button', { id: 'reload', onclick: restart }, 'Reload')),
+    h('div', { className: 'toolbar' }, logSearch((text, backwards) => terminal?.find(text, backwards), signal), spacer(),
+      logDownload(chosenSource, () => [jobName, group, index, attempts.value, sources.value], signal)),
     errors,
-    tail.notice,
-    tail.element,
+    h('div', { className: 'panel log' }, screen),
+    limit,
   ];
 }
