@@ -6,6 +6,7 @@ import io.surestate.bench.data.DataSetCopy;
 import io.surestate.bench.data.SetupStart;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.bench.job.HistoryQueries;
+import io.surestate.bench.job.HistorySearches;
 import io.surestate.bench.job.ReplayYear;
 import io.surestate.bench.job.StartLatency;
 import io.surestate.bench.placement.GangBench;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
             SetupStart.class,
             Faults.class,
             HistoryQueries.class,
+            HistorySearches.class,
             ReplayYear.class,
             NodeLossTime.class,
             PartitionWaits.class,

@@ -11,6 +11,7 @@ import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,13 +40,22 @@ public final class SeededHistory {
     /** Does the same with log entries of the caller's, which it gets by their number. */
     public static void add(ProcessCluster cluster, Api api, int entries, IntFunction<LogEntry.Builder> entry)
             throws IOException {
+        add(cluster, api, entries, (number, _) -> entry.apply(number));
+    }
+
+    /** Does the same with log entries that also depend on the state before them. */
+    public static void add(
+            ProcessCluster cluster, Api api, int entries, BiFunction<Integer, ClusterState, LogEntry.Builder> entry)
+            throws IOException {
         api.submit(Api.shellJob("first", 1, "true"));
         Digests.awaitEqual(cluster.layout());
         IntStream.range(0, cluster.layout().size()).forEach(cluster::stopServer);
         add(cluster.layout(), entries, entry);
     }
 
-    private static void add(ClusterLayout layout, int entries, IntFunction<LogEntry.Builder> entry) throws IOException {
+    private static void add(
+            ClusterLayout layout, int entries, BiFunction<Integer, ClusterState, LogEntry.Builder> entry)
+            throws IOException {
         Optional<Path> stoppedAt;
         try (Stream<Path> snapshots = Files.list(raft(layout, 0).resolve("snapshots"))) {
             stoppedAt = snapshots.findAny();
@@ -53,7 +64,7 @@ public final class SeededHistory {
         try (StateEngine engine = new StateDirectory(scratch).open(stoppedAt)) {
             for (int number = 0; number < entries; number++) {
                 StateView view = engine.view();
-                LogEntry next = entry.apply(number)
+                LogEntry next = entry.apply(number, view.state())
                         .setTimeMillis(view.state().meta().getTimeMillis() + 1)
                         .build();
                 engine.apply(List.of(CommittedEntry.of(view.term(), view.revision() + 1, next)));

@@ -64,7 +64,8 @@ public final class HistoryQueries implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private static Job template() {
+    /** Returns an admitted job with an environment of 3 KB. */
+    static Job template() {
         Random random = new Random(1);
         Job.Builder job = Api.shellJob("template", 1, "true").toBuilder();
         for (int i = 0; i < VARIABLES; i++) {
