@@ -24,6 +24,7 @@ is_stale() {
 build() {
   command -v mvn >/dev/null || missing mvn "Maven 3.10 or newer"
   [ -n "${JAVA_HOME:-}" ] || command -v javac >/dev/null || missing javac "JDK 25 or newer"
+  command -v npm >/dev/null || missing npm "Node.js 26 or newer"
   echo "$program: building Surestate; this takes a minute or two, and longer while Maven downloads" >&2
   started=$(mktemp)
   if ! (cd "$top" && mvn -q -B -ntp -Dstyle.color=never -Dmaven.test.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -pl "$module" -am package) >&2; then
