@@ -8,6 +8,9 @@ if [[ -z ${work:-} ]]; then
     "$top/ssctl" version >/dev/null
     export SURESTATE_DISTRIBUTION=$top/dist/target/surestate
   fi
+  # PATH is replaced below.
+  java=$(readlink -f "$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java")")
+  export JAVA_HOME=${java%/bin/java}
   work=$(mktemp -d /var/tmp/surestate-bench.XXXXXX)
   trap 'find /sys/fs/cgroup/{,*/}"${work##*/}"-* -depth -type d -delete 2>/dev/null || :; [[ -n ${KEEP:-} ]] || rm -rf "$work"' EXIT
   work=$work unshare --net --mount --pid --fork --mount-proc --kill-child "$0" "$@"
@@ -21,7 +24,7 @@ ip address add 192.0.2.1/24 dev eth0
 ip link set eth0 up
 ip link set eth1 up
 unset "${!SSCTL_@}"
-export HOME=$work/home PATH=$SURESTATE_DISTRIBUTION/slurm:$SURESTATE_DISTRIBUTION/bin:/usr/sbin:/usr/bin:/sbin:/bin
+export HOME=$work/home PATH=$SURESTATE_DISTRIBUTION/slurm:$SURESTATE_DISTRIBUTION/bin:$JAVA_HOME/bin:/usr/sbin:/usr/bin:/sbin:/bin
 mkdir "$HOME"
 
 require() {

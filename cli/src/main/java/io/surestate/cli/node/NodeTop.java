@@ -52,9 +52,7 @@ public final class NodeTop extends ClusterCommand {
         while (watch && !Thread.currentThread().isInterrupted()) {
             context.pause().sleep(REST);
             context.out().println();
-            if (context.out().checkError()) {
-                throw new OutputClosedException();
-            }
+            OutputClosedException.throwIfClosed(context.out());
             show(session);
         }
         return ExitCode.DONE;

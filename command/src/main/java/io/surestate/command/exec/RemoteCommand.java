@@ -138,8 +138,6 @@ public final class RemoteCommand {
         byte[] bytes = data.toByteArray();
         to.write(bytes, 0, bytes.length);
         to.flush();
-        if (to.checkError()) {
-            throw new OutputClosedException();
-        }
+        OutputClosedException.throwIfClosed(to);
     }
 }

@@ -72,8 +72,6 @@ final class LineSink {
 
     /** Flushes the stream, and throws if it has failed. Print streams report failures only through checkError. */
     private void check() {
-        if (to.checkError()) {
-            throw new OutputClosedException();
-        }
+        OutputClosedException.throwIfClosed(to);
     }
 }

@@ -89,9 +89,7 @@ public final class Printer {
             case JSON -> out.println(text(resource.body(), new StringWriter(), JSON_LINES));
             case YAML -> out.print("---\n" + text(resource.body(), new StringWriter(), Documents::yaml) + "\n");
         }
-        if (out.checkError()) {
-            throw new OutputClosedException();
-        }
+        OutputClosedException.throwIfClosed(out);
     }
 
     private static void list(List<Resource> resources, ManifestWriter writer, JsonGenerator json) throws IOException {

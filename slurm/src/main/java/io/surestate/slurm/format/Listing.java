@@ -50,9 +50,7 @@ public record Listing(CliContext context, Connection connection, SlurmOptions op
 
     private boolean awaitNext(Duration interval) {
         context.out().println();
-        if (context.out().checkError()) {
-            throw new OutputClosedException();
-        }
+        OutputClosedException.throwIfClosed(context.out());
         context.pause().sleep(interval);
         return !Thread.currentThread().isInterrupted();
     }

@@ -73,9 +73,7 @@ final class RemoteOutput {
     private static void write(PrintStream to, ByteString text) {
         if (!text.isEmpty()) {
             to.write(text.toByteArray(), 0, text.size());
-            if (to.checkError()) {
-                throw new OutputClosedException();
-            }
+            OutputClosedException.throwIfClosed(to);
         }
     }
 

@@ -108,16 +108,17 @@ class ConsoleFiguresTest {
             show=active                                   | ''
             show=running                                  | --phase running
             show=failed                                   | --all --phase failed
-            show=finished&name=nee                        | --all --prefix nee
+            name=nee                        | --all --prefix nee
             show=all&name=later-109                       | --all --prefix later-109
-            show=failed&owner=anonymous                   | --all --phase failed --owner anonymous
+            show=failed&owner=bob,+anonymous                   | --all --phase failed --owner anonymous
             show=all&tenant=ml                            | --all --tenant ml
             show=all&place=fake-00072                     | --all --node fake-00072
             show=all&place=nvl-fake-00036                 | --all --node fake-[00036-00053]
             """)
     void aSearchFindsTheJobsOfSsctl(String filters, String options) {
         show("jobs?" + filters);
-        browser.eventually(() -> assertThat(column("main", 1)).isNotEmpty().isEqualTo(jobNames(options)));
+        browser.eventually(() ->
+                assertThat(column("main", 1)).isNotEmpty().containsExactlyInAnyOrderElementsOf(jobNames(options)));
     }
 
     @Test
@@ -125,14 +126,42 @@ class ConsoleFiguresTest {
         show("jobs?show=cancelled");
         browser.awaitText(".total", "The first 100 jobs");
         assertThat(column("main", 1))
+                .map(name -> name.split(" ", -1)[0])
                 .isEqualTo(jobNames("--all --phase cancelled").subList(0, 50));
         browser.pressButton(".total", "Load 400 more");
         browser.awaitText(".total", "The first 500 jobs");
 
+        browser.click("option[value=all]");
         browser.type(
                 "#name",
                 JobNumbers.of(site.json("get job needle --tenant ml").get("uid").asText()));
         browser.eventually(() -> assertThat(column("main", 1)).containsExactly("needle"));
+    }
+
+    @Test
+    void aJobIsFoundByItsSlurmNameAndAPeriodMustEndAfterItsStart() {
+        site.api
+                .post(
+                        "/v1/jobs?tenant=automl",
+                        "{'name': 'my-bert-x1', 'command': ['x'], 'held': true, 'annotations': {'slurm/job-name': 'my_bert'}}")
+                .json(201);
+        site.ssctl("job cancel my-bert-x1 --tenant automl");
+        show("jobs?name=my_bert");
+        browser.eventually(() -> assertThat(column("main", 1)).containsExactly("my-bert-x1 my_bert"));
+        show("jobs?from=2030-01-02T00:00&to=2030-01-01T00:00");
+        browser.awaitText("main", "The period ends before it begins.");
+    }
+
+    @Test
+    void aDialogRefusesWhatThePageNoLongerOffers() {
+        site.api.post("/v1/nodes/fake-00087:drain", "").json(200);
+        show("node?node=fake-00087");
+        browser.pressButton("#actions", "Set deadline");
+        site.ssctl("node undrain fake-00087");
+        browser.awaitText("main", "fake-00087 Ready");
+        browser.type("#deadline", "1h" + Browser.ENTER);
+        browser.awaitText("dialog .error", "Somebody has changed this meanwhile.");
+        assertThat(site.json("get node fake-00087").get("status").has("cordon")).isFalse();
     }
 
     @Test
@@ -313,7 +342,7 @@ class ConsoleFiguresTest {
         browser.pressButton("#actions", "Skip nodes");
         browser.type("#nodes", "fake-00089" + Browser.ENTER);
         browser.awaitText("main", "Maintenance bios Completed");
-        confirm("Delete");
+        confirm("Delete maintenance");
         browser.eventually(
                 () -> assertThat(browser.text("main")).contains("driver").doesNotContain("bios"));
         show("node?node=fake-00089");

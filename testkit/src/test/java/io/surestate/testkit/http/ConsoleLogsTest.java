@@ -265,16 +265,26 @@ class ConsoleLogsTest {
     }
 
     @Test
+    void bothOutputsAreShownUnlessOneIsChosen() throws IOException {
+        submit("mixed", "", "echo result; echo boom >&2");
+        awaitValue("/v1/jobs/mixed", "/status/phase", "SUCCEEDED");
+        open("mixed", "");
+        browser.awaitText(ROWS, "result", "boom");
+        browser.click("option[value=stderr]");
+        awaitLines("boom");
+    }
+
+    @Test
     void aLongLogIsSearchedWithinItsLimitAndDownloadedWhole() throws IOException {
         submit("long", "", "echo short; seq -f 'line %.0f.' 400000 >&2");
         awaitValue("/v1/jobs/long", "/status/phase", "SUCCEEDED");
-        open("long", "");
+        open("long", "&source=stdout");
         awaitLines("short");
         assertThat(browser.text("main")).doesNotContain("not shown");
 
         browser.click("option[value=stderr]");
         browser.awaitText(ROWS, "line 400000.");
-        browser.awaitText("main", "the last 4 MiB and keeps 50,000 lines");
+        browser.awaitText("main", "the last 4 MiB of each output and keeps 50,000 lines");
         browser.type("#find", "LINE 35123" + Browser.ENTER);
         browser.awaitText(ROWS, "line 351230.");
         browser.screenshot("logs-search");

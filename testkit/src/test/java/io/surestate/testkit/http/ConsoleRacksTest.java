@@ -234,7 +234,7 @@ class ConsoleRacksTest {
                 browser.awaitText("main", "nvl-fake-00054 due for service");
             }
             show("domain?domain=nvl-fake-00054");
-            browser.pressButton("#windows", "Cancel");
+            browser.pressButton("#windows", "Cancel reservation");
             browser.click("#confirm");
             browser.awaitText("#windows", "No reservation has any of its nodes");
         } finally {

@@ -48,6 +48,8 @@ public final class JobRoutes {
                                 "filter.partitions",
                                 "filter.qos",
                                 "filter.nodes",
+                                "filter.slurm_names",
+                                "filter.uids",
                                 "filter.array_uids",
                                 "filter.start_millis",
                                 "filter.end_millis",

@@ -7,9 +7,13 @@ import { describeProblem } from './problems.js';
 const REASON = { id: 'reason', label: 'Reason (optional)', maxLength: 200 };
 export const DEADLINE = { id: 'deadline', label: 'Deadline, after which jobs that fit nowhere else are stopped', placeholder: 'Such as 2h' };
 
+/** Maps the label and the subject of each action of the page to its newest description. */
+const newest = new Map();
+const forget = () => newest.clear();
+
 /** Returns a field for a time that has not passed. Its value is in local time. */
 export function futureTime(id, label) {
-  return { id, label: `${label}, in your time zone`, type: 'datetime-local', min: localTime(Date.now()).slice(0, 16).replace(' ', 'T') };
+  return { id, label: `${label}, in your time zone`, type: 'datetime-local', max: '9998-12-31T23:59', min: localTime(Date.now()).slice(0, 16).replace(' ', 'T') };
 }
 
 /** @param {import('./main.js').Context} context @param {string} method of the gRPC API, such as `Jobs/CancelJob` */
@@ -56,7 +60,7 @@ export function onSend(form, errors, send) {
  * @param {object} [action.query]
  * @param {object | ((values: object) => object)} [action.body] gets the values of the fields; a function arranges them itself
  * @param {object[]} [action.fields] are the properties of inputs, each with an `id` and a `label`. One with `choices` takes several, or the one that `none` names.
- * @param {number} [action.revision] is that of the object from which a function makes the body
+ 
  * @param {boolean} [action.reason] whether a reason can be given
  * @param {boolean} [action.danger]
  * @param {AbortSignal} signal
@@ -64,10 +68,19 @@ export function onSend(form, errors, send) {
  */
 export function actionButton(action, signal, done) {
   const className = action.danger ? 'danger' : '';
-  const button = h('button', { className, value: action.route, onclick: () => confirm(action, signal, done) }, action.label);
-  // `update` keeps a button that looks the same, so the button must differ whenever its request does.
-  button.dataset.request = JSON.stringify([action.subject, action.effect, action.body, action.revision, action.fields]);
+  const name = `${action.label} ${action.subject}`;
+  // `update` keeps a button that looks the same, so the button does not hold its action.
+  newest.set(name, action);
+  signal.addEventListener('abort', forget);
+  const button = h('button', { className, value: action.route, onclick: () => confirm(name, signal, done) }, action.label);
+  button.dataset.action = name;
   return button;
+}
+
+/** A dialog may stay open while somebody else changes its object, so it sends what the page offers at that moment. */
+function stillOffered(name) {
+  if ([...document.querySelectorAll('[data-action]')].some((button) => button.dataset.action === name)) return newest.get(name);
+  throw new Error(describeProblem({ code: 'GENERATION_MISMATCH', detail: '' }));
 }
 
 function control({ choices, none, ...properties }) {
@@ -79,12 +92,14 @@ function control({ choices, none, ...properties }) {
 const describe = ({ code, message }) => describeProblem({ code, detail: message });
 const valueOf = (input) => (input.multiple ? [...input.selectedOptions].map(({ value }) => value).filter(Boolean) : input.value.trim() || undefined);
 
-function confirm({ label, subject, effect, route, query = {}, body, fields = [], reason, danger }, signal, done) {
+function confirm(name, signal, done) {
+  const { label, effect, fields = [], reason, danger } = newest.get(name);
   const errors = errorBox();
+  let sent;
   const inputs = [...(reason ? [REASON] : []), ...fields].map(({ label: text, ...input }) =>
     h('label', { className: 'field' }, text, control(input)));
   const form = h('form', { className: 'stack' },
-    h('h2', { id: 'question' }, `${label} ${subject}?`),
+    h('h2', { id: 'question' }, `${name}?`),
     h('p', {}, effect),
     inputs,
     errors,
@@ -94,6 +109,8 @@ function confirm({ label, subject, effect, route, query = {}, body, fields = [],
   const dialog = h('dialog', { className: 'panel', onclose: () => dialog.remove() }, form);
   dialog.setAttribute('aria-labelledby', 'question');
   onSend(form, errors, async (key) => {
+    if (sent?.key !== key) sent = { key, ...stillOffered(name) };
+    const { route, query = {}, body } = sent;
     const values = Object.fromEntries(inputs.map(({ control: input }) => [input.id, valueOf(input)]));
     const reply = await post(route, query, typeof body === 'function' ? body(values) : { ...body, ...values }, key, signal);
     if (reply.refused) throw new Error(`${reply.accepted} nodes were changed, and ${reply.refused} were not. ${describe(reply.firstRefusal)}`);

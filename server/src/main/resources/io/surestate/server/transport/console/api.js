@@ -1,9 +1,14 @@
 // The HTTP API. A 401 dispatches "unauthenticated" on the window.
-import { send } from './http.js';
+import { HttpError, send } from './http.js';
 import { bearerToken } from './session.js';
 
-/** A template tag that encodes its values as path segments. */
-export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent));
+/** A template tag that encodes its values as path segments. It refuses those that no object has as its name. */
+export function path(parts, ...values) {
+  if (!values.every((value) => /^[\w[\],-][\w[\],.-]*$/.test(value ?? ''))) {
+    throw new HttpError({ status: 404, detail: 'This address has no valid name of what to show.' });
+  }
+  return String.raw(parts, ...values.map(encodeURIComponent));
+}
 
 /** @param {string} route below /v1/ @param {object} query @param {AbortSignal} signal */
 export async function request(route, query, signal, headers = {}, options = {}) {

@@ -1,5 +1,5 @@
 // What `ssctl job explain` tells about a job that waits.
-import { facts, h, panel, update } from './dom.js';
+import { facts, h, loading, panel, update } from './dom.js';
 import { count, withLocalTimes } from './format.js';
 import { numeric, Table } from './table.js';
 import { expectedStart, forecastAge } from './waiting.js';
@@ -24,7 +24,7 @@ export function explanationPanel() {
       'What would help': withLocalTimes(explanation.suggestion),
       'Waits for': explanation.waitsFor?.map((what) => h('div', {}, withLocalTimes(what))),
       'Position': explanation.position && `${count(explanation.position)} in the queue`,
-      'Expected start': !explanation.partial && expectedStart(explanation),
+      'Expected start': explanation.partial ? loading() : expectedStart(explanation),
       'Queue as of': forecastAge(explanation),
     }));
     const effects = explanation.constraints ?? [];

@@ -28,8 +28,17 @@ export async function send(url, options = {}) {
 
 export const json = async (url, options) => (await send(url, options)).json();
 
-/** @param {ReadableStream} stream */
-export async function* chunks(stream) {
-  const reader = stream.getReader();
-  for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+/** Yields the data of each server-sent event. EventSource would not do, since it cannot send a bearer token. @param {Response} response */
+export async function* events(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let next = await reader.read(); !next.done; next = await reader.read()) {
+    const whole = (rest + next.value).split('\n\n');
+    rest = whole.pop();
+    for (const lines of whole.map((event) => event.split('\n'))) {
+      const data = lines.find((line) => line.startsWith('data:'))?.slice('data:'.length);
+      if (lines.includes('event: problem')) throw new HttpError(JSON.parse(data));
+      if (data) yield JSON.parse(data);
+    }
+  }
 }

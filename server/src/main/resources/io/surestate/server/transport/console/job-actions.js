@@ -30,7 +30,7 @@ function cancellations(context, job) {
   return [
     array.queued && array.active && {
       ...common, label: 'Cancel waiting elements', subject: `of ${job.name}`, route: 'jobs:cancel', body: { jobs: [`${job.uid}_[${array.queued}]`] },
-      effect: `The elements ${array.queued} are cancelled, also one that starts meanwhile. The others go on.`,
+      effect: `The elements that have no job yet are cancelled, which are now ${array.queued}. The active ones go on.`,
     },
     {
       ...whole, label: 'Cancel array',

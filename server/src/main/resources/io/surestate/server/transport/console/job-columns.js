@@ -1,5 +1,5 @@
 // What lists show of each job, as `squeue` does.
-import { age, badge, h, jobLink, tenantLink } from './dom.js';
+import { age, badge, clipped, h, jobLink, note, tenantLink } from './dom.js';
 import { count, duration, plural } from './format.js';
 import { isDown } from './node-health.js';
 import { millis } from './quantity.js';
@@ -7,13 +7,21 @@ import { requested, taskCount } from './resources.js';
 import { numeric } from './table.js';
 import { waits } from './waiting.js';
 
-const USER_ANNOTATION = 'slurm/user';
+const ORDINAL_FACTOR = 100_000_000_001n;
 
 /** Converts a uid as `JobNumbers` of the API does. */
 function numberOf(uid) {
   const [index, ordinal] = uid.split('-').map((hex) => BigInt(`0x${hex}`));
-  return String(index + 100_000_000_001n * ordinal);
+  return String(index + ORDINAL_FACTOR * ordinal);
 }
+
+/** Returns a uid by which the server finds the job with this number, even if another job has the number as its name. */
+export function uidOf(number) {
+  const hex = (value, digits) => value.toString(16).padStart(digits, '0');
+  return `${hex(BigInt(number) % ORDINAL_FACTOR, 16)}-${hex(BigInt(number) / ORDINAL_FACTOR, 6)}`;
+}
+
+export const slurmName = ({ annotations }) => annotations?.['slurm/job-name'];
 
 /** Returns the id that Slurm's commands show. That of an array names its elements that have no job yet. */
 export function slurmId({ uid, element, status }) {
@@ -22,7 +30,7 @@ export function slurmId({ uid, element, status }) {
 }
 
 /** Without authentication, the owner of a job of `sbatch` is the account that called it. */
-export const ownerOf = ({ principal, annotations }) => (principal === 'anonymous' && annotations?.[USER_ANNOTATION]) || principal;
+export const ownerOf = ({ principal, annotations }) => (principal === 'anonymous' && annotations?.['slurm/user']) || principal;
 
 /** Counts the elements of an array that have or had a job. */
 export function describeArray({ active, succeeded, failed, cancelled }) {
@@ -51,7 +59,7 @@ export function phaseOn(store, phase, nodes) {
 
 export const JOB_COLUMNS = {
   'Job id': { key: slurmId, cell: slurmId, className: 'id' },
-  'Name': { key: (job) => job.name, cell: jobLink, className: 'job-name' },
+  'Name': { key: (job) => job.name, cell: (job) => [jobLink(job), slurmName(job) && note(clipped(slurmName(job)))], className: 'job-name' },
   'Tenant': (job) => tenantLink(job.tenant),
   'Owner': ownerOf,
   'Class': (job) => job.class,

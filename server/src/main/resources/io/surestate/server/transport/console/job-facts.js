@@ -1,15 +1,17 @@
 // What the page of a job says about it as a whole, and about each of its roles.
 import { facts, h, jobLink, link, someOf, tenantLink, time } from './dom.js';
 import { bytes, plural, tally, withLocalTimes } from './format.js';
-import { describeArray, ownerOf, slurmId } from './job-columns.js';
+import { describeArray, ownerOf, slurmId, slurmName } from './job-columns.js';
 import { requested, taskCount } from './resources.js';
 import { numeric, Table } from './table.js';
 import { waits } from './waiting.js';
 
 const quoted = (word) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
+/** The command of a job of `sbatch` has the settings of its supervisor, and after them the script and its arguments. */
 function describeCommand({ command = [], withheld }) {
-  return [h('code', {}, command.map(quoted).join(' ')), withheld && ' (only its owner and admins see the rest)'];
+  const [script, ...rest] = command[0] === 'surestate-batch' ? command.slice(command.indexOf('--') + 1) : [];
+  return [script ? [h('pre', { className: 'script' }, script), h('code', {}, rest.map(quoted).join(' '))] : h('code', {}, command.map(quoted).join(' ')), withheld && ' (only its owner and admins see the rest)'];
 }
 
 function describeRequest(job) {
@@ -46,6 +48,7 @@ export function jobFacts(job, topology) {
     'Sent by region': job.origin?.region,
     'Tenant': tenantLink(tenant),
     'Slurm job id': slurmId(job),
+    'Slurm job name': slurmName(job),
     ...arrayFacts(job),
     'Array': element && jobLink({ name: element.arrayName, uid: element.arrayUid, tenant }),
     'Service': replicaOf && [link(replicaOf.service, 'service', { service: replicaOf.service, tenant }), `, version ${replicaOf.version}`],

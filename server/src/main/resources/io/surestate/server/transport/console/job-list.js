@@ -58,7 +58,7 @@ export class JobList {
   /**
    * Shows the jobs of a query from now on.
    * @param {object} query
-   * @param {(signal: AbortSignal) => Promise<object[]>} [further] finds jobs that come before those of the query
+   * @param {(signal: AbortSignal) => Promise<object[]>} [further] gives more queries, whose jobs come first
    */
   follow(query, further = async () => []) {
     if (JSON.stringify(query) === this.#query) return;
@@ -76,10 +76,11 @@ export class JobList {
     let queue;
     let queueRead = 0;
     poll(() => pace(this.#found?.length ?? 0, JOBS_PER_SECOND), signal, this.#errors, async () => {
-      const [first, { jobs, more }] = await Promise.all([further(signal), firstJobs({ ...query, includeWaitReasons: true }, wanted, signal)]);
-      this.#found = [...first, ...jobs.filter(({ uid }) => !first.some((job) => job.uid === uid))];
+      const lists = await Promise.all([...await further(signal), query].map((each) => firstJobs({ ...each, includeWaitReasons: true }, wanted, signal)));
+      const jobs = [...new Map(lists.flatMap((list) => list.jobs).map((job) => [job.uid, job])).values()];
+      this.#found = jobs;
       this.#table.element.hidden = false;
-      update(this.#summary, more
+      update(this.#summary, lists.some((list) => list.more)
         ? [note(`The first ${plural(this.#found.length, 'job')}. Only these are sorted.`),
           h('button', { value: `${wanted} ${this.#query}`, onclick: () => this.#poll(query, further, wanted + MORE_JOBS) }, `Load ${count(MORE_JOBS)} more`)]
         : jobs.length > 0 && note(plural(this.#found.length, 'job')));

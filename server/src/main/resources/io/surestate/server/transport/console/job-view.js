@@ -95,7 +95,7 @@ export function jobView(context) {
 
   async function load() {
     const query = { tenant: params.tenant };
-    job = await get(path`jobs/${params.job || '?'}`, query, signal);
+    job = await get(path`jobs/${params.job}`, query, signal);
     showJob();
     await loadDetails(query).then(() => update(detailErrors), (error) => update(detailErrors, error.message));
   }

@@ -17,17 +17,17 @@ const newestAttempt = (task) => task && Math.max(1, task.attempt - (task.node ? 
 
 /** @param {import('./main.js').Context} context */
 export function logsView({ params, signal }) {
-  const { job, tenant, group, index } = params;
+  const { job, tenant, group = 'main', index = '0' } = params;
   const errors = errorBox();
   const subject = note();
   const state = h('span', { id: 'stream', role: 'status' });
   const attempts = choice('attempt', params.attempt ? { [params.attempt]: params.attempt } : {}, restart);
-  const sources = choice('source', { stdout: 'Standard output', stderr: 'Standard error' }, restart);
+  const sources = choice('source', { both: 'Both outputs', stdout: 'Standard output', stderr: 'Standard error' }, restart);
   const limit = h('p', { id: 'limit', className: 'muted', hidden: true },
-    `Some output is not shown or searched: this page loads the last ${bytes(TAIL_BYTES)} and keeps ${count(LINES_MAX)} lines. `,
+    `Some output is not shown or searched: this page loads the last ${bytes(TAIL_BYTES)} of each output and keeps ${count(LINES_MAX)} lines. `,
     'Download has all that the node keeps.');
   const screen = h('div', {});
-  const chosenSource = () => new LogSource(params, attempts.value || undefined, sources.value);
+  const chosenSource = () => new LogSource({ job, tenant, group, index }, attempts.value || undefined, sources.value);
   let jobName = job;
   let terminal;
   let reader = new AbortController();
@@ -49,7 +49,6 @@ export function logsView({ params, signal }) {
   /** Shows the chosen output to its end, over as many connections as that takes. */
   async function follow(LogTerminal, active) {
     let source;
-    let shown = new AbortController();
     while (!active.aborted) {
       let absent = 'There is no such job.';
       let starting = false;
@@ -58,13 +57,9 @@ export function logsView({ params, signal }) {
           starting = await describe(connection);
           absent = 'There is no log of this attempt. It never ran, or its node no longer keeps the log.';
           source ??= chosenSource();
-          const { anew, texts } = await source.follow(connection);
-          if (anew) {
-            shown.abort();
-            shown = new AbortController();
-            connection.throwIfAborted();
-            terminal = new LogTerminal(screen, LINES_MAX, AbortSignal.any([active, shown.signal]));
-          }
+          const texts = await source.follow(connection);
+          connection.throwIfAborted();
+          terminal ??= new LogTerminal(screen, LINES_MAX, active);
           update(errors);
           update(state, badge('FOLLOWING'));
           for await (const text of texts) {

@@ -54,11 +54,11 @@ export function maintenanceView(context) {
   const failureSection = hiddenSection('failures', 'Nodes that were not updated', failures.element);
 
   async function load() {
-    const { maintenance } = await get(path`resources/maintenance/${name || '?'}`, {}, signal);
+    const { maintenance } = await get(path`resources/maintenance/${name}`, {}, signal);
     const all = maintenance.status.batches ?? [];
     const unsuccessful = all.flatMap(({ updates = [] }) => updates).filter((each) => each.state === 'FAILED' || each.state === 'MISSED');
     update(state, badge(phaseOf(maintenance)));
-    update(actions, mayOperate(context) && actionsOf(maintenance).map((action) => actionButton({ ...action, subject: `maintenance ${name}` }, signal,
+    update(actions, mayOperate(context) && actionsOf(maintenance).map((action) => actionButton({ ...action, subject: name }, signal,
       () => (action.route === 'resources:delete' ? location.assign('#maintenances') : load().catch(() => {})))));
     update(overview, describe(maintenance));
     batches.show(all.toSorted((a, b) => BATCH_ORDER.indexOf(a.phase) - BATCH_ORDER.indexOf(b.phase)));
@@ -91,10 +91,10 @@ function describe(maintenance) {
 
 function actionsOf(maintenance) {
   const { status, revision, ...spec } = maintenance;
-  if (!isUnfinished(maintenance)) return [{ ...deletion('maintenance', maintenance), label: 'Delete', effect: 'Its record is deleted. No node changes.' }];
+  if (!isUnfinished(maintenance)) return [{ ...deletion('maintenance', maintenance), label: 'Delete maintenance', effect: 'Its record is deleted. No node changes.' }];
   if (spec.cancelled) return [];
   const change = (label, effect, edit, more) => ({
-    label, effect, revision, route: 'resources:apply', ...more,
+    label, effect, route: 'resources:apply', ...more,
     body: (values) => ({ resources: [{ maintenance: { ...spec, ...edit(values) }, expectedRevision: revision }] }),
   });
   const failed = status.phase === 'FAILED';
@@ -108,6 +108,6 @@ function actionsOf(maintenance) {
       { fields: [{ id: 'nodes', label: 'Names of nodes, separated by commas', required: true, pattern: '.*\\w.*' }] }),
     change('Set deadline', 'Jobs that would hold it up beyond the deadline are requeued. Without a time, it has no deadline.',
       ({ deadline }) => ({ deadline: deadline && new Date(deadline).toISOString() }), { fields: [futureTime('deadline', 'Deadline')] }),
-    change('Cancel', 'It ends once the repairs in progress have ended. This cannot be undone.', () => ({ cancelled: true }), { danger: true }),
+    change('Cancel maintenance', 'It ends once the repairs in progress have ended. This cannot be undone.', () => ({ cancelled: true }), { danger: true }),
   ].filter(Boolean);
 }

@@ -62,7 +62,7 @@ export function nodeView(context) {
   let charts;
 
   async function load() {
-    const route = path`nodes/${params.node || '?'}`;
+    const route = path`nodes/${params.node}`;
     const node = await get(route, {}, signal);
     update(state, badge(nodeState(node.status, node.usage.allocations)), link('Show on fabric', 'fabric', { node: node.name }));
     update(actions, mayOperate(context)

@@ -1,8 +1,8 @@
 // Turns the API's problem documents, which are written for programs and logs, into sentences.
 import { capitalized, withLocalTimes } from './format.js';
 
-/** The API words most refusals as `SUBJECT: FOUND (expected: WANTED)`, after the line of a file if it has read one. */
-const REFUSAL = /^(?:body:(\d+): )?(?:(.*?): )?(.*?)(?: \(expected: (.*)\))?$/s;
+/** The API words most refusals as `SUBJECT: FOUND (expected: WANTED)`, after the line of a file or the name of an object. */
+const REFUSAL = /^(?:body:(\d+): )?(?:"?\w+\/[^:]*: (?=\w+: ))?(?:(.*?): )?(.*?)(?: \(expected: (.*)\))?$/s;
 
 const closed = (text) => (/[.?!]$/.test(text) ? text : `${text}.`);
 /** `groups[0].resources.timeLimit` becomes "time limit". */
@@ -12,7 +12,7 @@ const fieldName = (path) => (path.includes(' ') ? path : path.replaceAll(/\[\d+]
 function sentences({ code, detail }) {
   const [, , subject = '', found, wanted] = REFUSAL.exec(detail);
   const value = `“${found.replace(/^"(.*)"$/s, '$1')}”`;
-  const expected = wanted && `Surestate expects ${wanted}`;
+  const expected = wanted && `Surestate expects ${wanted.replace(/, or \?\w+=.*/s, '')}`;
   switch (code) {
     case 'UNAUTHENTICATED': return ['The server does not accept this token', 'It may have expired or been revoked'];
     case 'PERMISSION_DENIED': return ['You may not do this', found];

@@ -15,7 +15,7 @@ function stateOf({ nextStart, maintenance }) {
 /** Its rows are those of `GET /v1/reservations`. @param {() => Promise<void>} reload */
 export function reservationTable(context, empty, reload) {
   const cancel = (each) => actionButton({
-    ...deletion('reservation', each), label: each.nextStart ? 'Cancel' : 'Delete', subject: `reservation ${each.name}`,
+    ...deletion('reservation', each), label: `${each.nextStart ? 'Cancel' : 'Delete'} reservation`, subject: each.name,
     effect: 'None of its nodes is kept for it any more, also in other racks and in later windows.',
   }, context.signal, () => reload().catch(() => {}));
   return new Table({

@@ -51,7 +51,7 @@ export function serviceView({ params: { service: name = '', tenant }, signal }) 
   }, 'There are no replicas.');
 
   poll(POLL_MS, signal, errors, async () => {
-    const { service } = await get(path`resources/service/${name || '?'}`, { tenant }, signal);
+    const { service } = await get(path`resources/service/${name}`, { tenant }, signal);
     const { status } = service;
     update(state, badge(status.rollout));
     update(overview, facts({

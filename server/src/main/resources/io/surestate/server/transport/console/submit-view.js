@@ -7,9 +7,9 @@ const FIELDS = [
   { id: 'tenant', label: 'Tenant', placeholder: 'default' },
   { id: 'command', label: 'Command', required: true, pattern: '.*\\S.*', placeholder: 'python train.py --epochs 3', wide: true },
   { id: 'image', label: 'Image', placeholder: 'None: run on the host', wide: true },
-  { id: 'count', label: 'Tasks', type: 'number', min: 1, placeholder: '1' },
+  { id: 'count', label: 'Tasks', type: 'number', min: 1, max: 10_000, placeholder: '1' },
   { id: 'timeLimit', label: 'Time limit', placeholder: 'Such as 2h' },
-  { id: 'gpu', label: 'GPUs per task', type: 'number', min: 0, placeholder: '0' },
+  { id: 'gpu', label: 'GPUs per task', type: 'number', min: 0, max: 1_000, placeholder: '0' },
   { id: 'cpu', label: 'CPU cores per task', placeholder: 'Such as 4 or 500m' },
   { id: 'memory', label: 'Memory per task', placeholder: 'Such as 16Gi' },
 ];

@@ -65,7 +65,7 @@ const causeOf = ({ cause = 'SERVICE', reason, nodes }) => `${sentence(cause)} of
 export function describeDue(due) {
   const begun = Date.parse(due.from) <= Date.now();
   const cause = due.cause === 'MAINTENANCE' ? link(causeOf(due), 'maintenance', { maintenance: due.reason }) : causeOf(due);
-  return [cause, due.from && [begun ? ', for ' : ', ', age(due.from)]];
+  return [cause, due.from && (begun ? [', began ', age(due.from), ' ago'] : [', begins ', age(due.from)])];
 }
 
 /** Returns whether a node is in the domain with this path, or in one inside it. */

@@ -1,6 +1,6 @@
-// Follows /v1/watch. EventSource cannot send a bearer token, so this reads the stream itself.
+// Follows /v1/watch.
 import { request } from './api.js';
-import { chunks, HttpError } from './http.js';
+import { events, HttpError } from './http.js';
 import { sleep, whileVisible } from './timers.js';
 
 /** The server sends an event at least every 5 s. */
@@ -56,16 +56,9 @@ async function* messages(resumeToken, signal) {
     resumeToken ? { 'Last-Event-ID': resumeToken } : {});
   const startTimer = () => setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
   let timer = startTimer();
-  let rest = '';
-  for await (const text of chunks(response.body.pipeThrough(new TextDecoderStream()))) {
+  for await (const message of events(response)) {
     clearTimeout(timer);
     timer = startTimer();
-    const events = (rest + text).split('\n\n');
-    rest = events.pop();
-    for (const lines of events.map((event) => event.split('\n'))) {
-      const data = lines.find((line) => line.startsWith('data:'))?.slice('data:'.length);
-      if (lines.includes('event: problem')) throw new HttpError(JSON.parse(data));
-      if (data) yield JSON.parse(data);
-    }
+    yield message;
   }
 }
