@@ -111,6 +111,10 @@ final class ShortForm {
         if (number == (int) number) {
             return DeviceRequest.newBuilder().setCount((int) number);
         }
+        if (number == Math.rint(number)) {
+            throw new ManifestException(field + ": " + String.format(Locale.ROOT, "%.0f", number)
+                    + " (expected: no more devices than a node has)");
+        }
         if (number < 1.0 / WHOLE_MILLI || number > 1) {
             throw new ManifestException(
                     field + ": " + number + " (expected: a whole number, or a share of one from 0.001)");

@@ -233,7 +233,7 @@ class ConsoleFiguresTest {
         browser.follow("Queue");
         browser.eventually(() -> {
             JsonNode jobs = site.json("queue").get("jobs");
-            assertThat(column("main > .stack", 2)).isNotEmpty().isEqualTo(jobs.findValuesAsText("name"));
+            assertThat(column("main > div.stack", 2)).isNotEmpty().isEqualTo(jobs.findValuesAsText("name"));
             assertThat(browser.text(".below")).isEqualTo(jobs.at("/0/reason").asText());
         });
     }

@@ -122,9 +122,12 @@ class HttpLimitsTest {
         assertThat(http.send("POST", "/v1/jobs", new byte[] {'{', (byte) 0xff, '}'})
                         .problem(400))
                 .contains("not UTF-8");
-        assertThat(http.post("/v1/jobs", "{'name': 'a', 'command': 'x', 'resources': {'gpu': 9007199254740993}}")
+        assertThat(http.post("/v1/jobs", "{'name': 'a', 'command': 'x', 'count': 9007199254740993}")
                         .problem(400))
-                .contains("resources.gpu: 9007199254740993");
+                .contains("count: 9007199254740993");
+        assertThat(http.post("/v1/jobs", "{'name': 'a', 'command': 'x', 'resources': {'gpu': 99999999999}}")
+                        .problem(400))
+                .contains("resources.gpu: 99999999999 (expected: no more devices than a node has)");
         assertThat(http.get("/v1/watch?fromRevision=9007199254740993").problem(400))
                 .contains("9007199254740993");
         Http.Reply markup = http.post("/v1/jobs", "{'name': '<script>\\u001b[2J', 'command': 'x'}");
