@@ -73,17 +73,22 @@ public final class Authorizer {
         if (FormerMembers.includes(caller) && !FormerMembers.mayCall(caller, permission, action)) {
             throw FormerMembers.refusal(caller);
         }
-        boolean asMember = isLoginOperator(caller) && permission.roles().contains(Role.ROLE_MEMBER);
-        if (!asMember && !permission.roles().contains(caller.getRole())) {
+        if (!admitsRoleOf(caller, permission)) {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
             throw denied(action + ": " + caller.getPrincipal() + " has role " + Roles.name(caller.getRole())
                     + " (expected: " + (roles.isEmpty() ? "an action that exists" : roles) + ")");
         }
     }
 
+    private static boolean admitsRoleOf(Identity caller, Permission permission) {
+        return permission.roles().contains(caller.getRole())
+                || (isLoginOperator(caller) && permission.roles().contains(Role.ROLE_MEMBER));
+    }
+
     /** Returns the gRPC methods for which the caller passes {@link #requireRole}. */
     public static List<String> methodsOf(Identity caller) {
         return Arrays.stream(Permission.values())
+                .filter(permission -> admitsRoleOf(caller, permission))
                 .flatMap(permission -> permission
                         .methods()
                         .filter(method -> hasRole(caller, permission, method.substring(method.indexOf('/') + 1))))

@@ -238,7 +238,7 @@ class ConsoleFiguresTest {
         });
     }
 
-    /** The hours of running jobs grow, so the page must lie between two reports. Those of the requeued job stand still. */
+    /** The hours of running jobs grow, so the page must lie between two reports. Those of the requeued job do not change. */
     @Test
     void usageIsThatOfSsctl() throws IOException {
         Map<String, Double> before = deviceHours();

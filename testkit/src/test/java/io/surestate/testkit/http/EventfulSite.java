@@ -53,6 +53,7 @@ final class EventfulSite implements AutoCloseable {
         api.awaitValue("/v1/status", "/nodesReady", "108");
         apply(
                 "{'tenant': {'name': 'research'}}, {'tenant': {'name': 'ml', 'parent': 'research'}}, {'tenant': {'name': 'automl'}}");
+        runAndHoldAJobOnTheFirstRacks();
         killTheRackOfAGang();
         writeHistory();
         run("automl", "endless", trays(2 * TRAYS, 1) + ", 'resources': {'gpu': 4}");
@@ -86,6 +87,19 @@ final class EventfulSite implements AutoCloseable {
         api.awaitValue("/v1/status", "/nodesLost", "18");
     }
 
+    /** The job has left the rack before that dies, so it is not among those that the rack hits. */
+    private void runAndHoldAJobOnTheFirstRacks() {
+        run("archive", "requeued", trays(0, 2 * TRAYS) + ", 'count': 36, 'resources': {'gpu': 4}");
+        await().atMost(Http.PATIENCE)
+                .until(() -> api.get("/v1/usage?tenant=archive")
+                                .json(200)
+                                .at("/sums/0/amounts/deviceMillisHeld")
+                                .asLong()
+                        > Duration.ofMinutes(6).toMillis());
+        api.post("/v1/jobs/requeued:requeue?tenant=archive", "{'hold': true}").json(200);
+        api.awaitValue("/v1/jobs/requeued?tenant=archive", "/status/phase", "PENDING");
+    }
+
     private void killTheRackOfAGang() throws IOException {
         run("ml", "gang", trays(0, 2 * TRAYS) + ", 'count': 18, 'savesState': {}, 'resources': {'gpu': 4}");
         List<String> nodes = api.get("/v1/jobs/gang?tenant=ml").json(200).get("tasks").findValuesAsText("node").stream()
@@ -103,7 +117,7 @@ final class EventfulSite implements AutoCloseable {
         submit("ml", "broken", FAILING + ", " + lastRack + ", 'array': {'indices': '4'}");
         api.awaitValue("/v1/jobs/needle?tenant=ml", "/status/phase", "FAILED");
         api.awaitValue("/v1/jobs/broken?tenant=ml", "/status/phase", "FAILED");
-        run("archive", "requeued", lastRack + ", 'count': 18, 'resources': {'gpu': 4}");
+
         for (int first = 0; first < LATER_JOBS; first += JOBS_PER_CANCEL) {
             List<String> names = IntStream.range(first, first + JOBS_PER_CANCEL)
                     .mapToObj(number -> "later-" + number)
@@ -112,8 +126,6 @@ final class EventfulSite implements AutoCloseable {
             api.post("/v1/jobs:cancel?tenant=automl", "{'jobs': ['" + String.join("', '", names) + "']}")
                     .json(200);
         }
-        api.post("/v1/jobs/requeued:requeue?tenant=archive", "{'hold': true}").json(200);
-        api.awaitValue("/v1/jobs/requeued?tenant=archive", "/status/phase", "PENDING");
     }
 
     /** Starts an array of ten elements, of which two run. */

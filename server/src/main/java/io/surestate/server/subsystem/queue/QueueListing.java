@@ -9,7 +9,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
-import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.WaitCode;
@@ -148,11 +147,12 @@ final class QueueListing {
         boolean withReasons = !request.getOmitReasons();
         Job job = position.job();
         WaitReason wait = hasTime() ? scheduling.waitReason(job).orElse(WaitReasons.NONE) : WaitReasons.NONE;
-        // The forecast may be older than the finding that no hardware can run the job.
-        ExpectedStarts.Start start = wait.getCode() == WaitCode.WAIT_CODE_INFEASIBLE
-                        && forecast.basis() == StartBasis.START_BASIS_EXTRAPOLATED
-                ? ExpectedStarts.Start.UNKNOWN
-                : forecast;
+        // The forecast may be older than the finding that no hardware can run the job. That finding concerns only one
+        // of several partitions.
+        ExpectedStarts.Start start =
+                wait.getCode() == WaitCode.WAIT_CODE_INFEASIBLE && job.getSpec().getClassChoicesCount() == 0
+                        ? ExpectedStarts.Start.UNKNOWN
+                        : forecast;
         String reason = withReasons ? cached.reason(job.getUid(), this::writeReason) : "";
         QueueEntry entry = QueueEntry.newBuilder()
                 .setPosition(position.position())

@@ -107,6 +107,28 @@ class SharedForecastTest extends QueueFixture {
     }
 
     @Test
+    void anOldForecastPromisesNoStartToAJobThatNoHardwareCanRun() {
+        cluster.node("large", 4);
+        submit("filler", 4, 5);
+        cluster.submit(
+                "wide",
+                spec -> spec.setTimeLimitMillis(HOUR_MILLIS)
+                        .getGroupsBuilder(0)
+                        .getResourcesBuilder()
+                        .setCpuMillicores(4_000));
+        makeForecastsSlow();
+        assertThat(answer(queue()).getJobs(1).getExpectedStartMillis()).isPositive();
+
+        cluster.node("large", 2);
+
+        GetQueueResponse queue = answer(queue());
+        QueueEntry wide = queue.getJobs(1);
+        assertThat(queue.getForecastAgeMillis()).isPositive();
+        assertThat(wide.getWaitReason().getCode()).isEqualTo(WaitCode.WAIT_CODE_INFEASIBLE);
+        assertThat(wide.getExpectedStartMillis()).isZero();
+    }
+
+    @Test
     void aJobIsExpectedAfterTheElementsThatAreNoJobsYet() {
         cluster.submit("sweep", spec -> {
             spec.setTimeLimitMillis(HOUR_MILLIS)
