@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +38,17 @@ public final class NameCursor implements UidCursor {
     /** This has the key prefix of each tenant whose rows have not been read to their end. */
     private final Deque<ByteString> unread = new ArrayDeque<>();
 
-    private final LongStream.Builder gathered = LongStream.builder();
+    private final LongStream.Builder gatheredIndexes = LongStream.builder();
+    private final IntStream.Builder gatheredOrdinals = IntStream.builder();
     private int gatheredCount;
     private ByteString from = ByteString.EMPTY;
     private int rowsLeft;
     private int misses;
 
-    /** This has the {@linkplain Ids#number numbers} of all matches in ascending order, once they are known. */
+    /** This has the log index of each match in ascending order, once all are known. */
+    private long[] indexes = {};
+
+    /** This has the {@linkplain #number numbers} of all matches in ascending order, once they are known. */
     private long @Nullable [] matches;
 
     NameCursor(RowReader store, List<String> tenants, String prefix, Order order) {
@@ -57,9 +63,19 @@ public final class NameCursor implements UidCursor {
         if (matches == null) {
             return Optional.of(position);
         }
-        int found = Arrays.binarySearch(matches, Ids.number(position));
+        int found = Arrays.binarySearch(matches, number(Ids.index(position), Ids.ordinal(position)));
         int next = found >= 0 ? found : order == Order.OLDEST_FIRST ? ~found : ~found - 1;
-        return next >= 0 && next < matches.length ? Optional.of(Ids.ofNumber(matches[next])) : Optional.empty();
+        return next >= 0 && next < matches.length ? Optional.of(uid(matches[next])) : Optional.empty();
+    }
+
+    /** Returns a number that sorts among those of the matches as the uid does. After a restore, a uid itself does not fit into one. */
+    private long number(long index, int ordinal) {
+        long place = Arrays.binarySearch(indexes, index);
+        return place >= 0 ? (place << Integer.SIZE) + ordinal : (~place << Integer.SIZE) - 1;
+    }
+
+    private String uid(long number) {
+        return Ids.of(indexes[(int) (number >> Integer.SIZE)], (int) number);
     }
 
     /** Notes the name of a finished job that the caller has read. */
@@ -81,12 +97,20 @@ public final class NameCursor implements UidCursor {
             }
         }
         if (unread.isEmpty()) {
-            matches = gathered.build().sorted().toArray();
+            long[] numbers = gatheredIndexes.build().toArray();
+            PrimitiveIterator.OfInt ordinals = gatheredOrdinals.build().iterator();
+            indexes = numbers.clone();
+            Arrays.sort(indexes);
+            Arrays.setAll(numbers, i -> number(numbers[i], ordinals.nextInt()));
+            Arrays.sort(numbers);
+            matches = numbers;
         }
     }
 
     private boolean add(ByteString key, ByteString value) {
-        gathered.add(Ids.number(HistoryRows.content(value).toStringUtf8()));
+        String uid = HistoryRows.content(value).toStringUtf8();
+        gatheredIndexes.add(Ids.index(uid));
+        gatheredOrdinals.add(Ids.ordinal(uid));
         gatheredCount++;
         if (--rowsLeft == 0) {
             from = StoredHistory.justAfter(key);

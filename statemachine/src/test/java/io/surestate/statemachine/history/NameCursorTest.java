@@ -36,7 +36,9 @@ class NameCursorTest {
         List<String> uids = new ArrayList<>();
         TreeSet<String> expected = new TreeSet<>();
         for (int n = 0; n < 6_000; n++) {
-            String uid = Ids.of(1 + n / 3 * 1_000_003L, n % 3 * 0x7f_ffff);
+            // The second half follows a restore, which raises the log index to ten times the wall clock.
+            long first = n < 3_000 ? 1 : 18_000_000_000_000L;
+            String uid = Ids.of(first + n / 3 * 1_000_003L, n % 3 * 0x7f_ffff);
             String tenant = TENANTS.get(random.nextInt(3));
             String name = Integer.toString(random.nextInt(2_000));
             batch.put(Family.HISTORY, HistoryRows.named(tenant, name, uid), value(uid));

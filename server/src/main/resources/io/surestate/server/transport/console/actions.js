@@ -60,7 +60,6 @@ export function onSend(form, errors, send) {
  * @param {object} [action.query]
  * @param {object | ((values: object) => object)} [action.body] gets the values of the fields; a function arranges them itself
  * @param {object[]} [action.fields] are the properties of inputs, each with an `id` and a `label`. One with `choices` takes several, or the one that `none` names.
- 
  * @param {boolean} [action.reason] whether a reason can be given
  * @param {boolean} [action.danger]
  * @param {AbortSignal} signal

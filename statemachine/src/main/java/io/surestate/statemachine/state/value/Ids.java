@@ -45,16 +45,6 @@ public final class Ids {
         return HexFormat.fromHexDigits(id, INDEX_DIGITS + 1, LENGTH);
     }
 
-    /** Returns a number that sorts as the id does. It fails for ids beyond the first 2^39 entries. */
-    public static long number(String id) {
-        return Math.multiplyExact(index(id), ORDINAL_MAX + 1) + ordinal(id);
-    }
-
-    /** Returns the id that has this {@link #number}. */
-    public static String ofNumber(long number) {
-        return of(number / (ORDINAL_MAX + 1), (int) (number & ORDINAL_MAX));
-    }
-
     /** Whether the text has the form of an id made by an entry up to this index. */
     public static boolean madeUpTo(String text, long index) {
         if (text.length() != LENGTH || text.charAt(INDEX_DIGITS) != '-') {
