@@ -12,8 +12,10 @@ import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,12 +73,11 @@ record NearestFit(ClusterCapacity capacity, NodeSet scope) {
                 return filter.reason();
             }
         }
+        List<NodeRow> candidates = able.isEmpty() ? there : busyIfAny(able, filters);
         Shortage nearest = null;
-        for (NodeRow row : able.isEmpty() ? there : able) {
-            if (able.isEmpty() || TaskFilter.allAllow(filters, row)) {
-                Shortage shortage = missing.apply(row);
-                nearest = nearest == null || shortage.compareTo(nearest) < 0 ? shortage : nearest;
-            }
+        for (NodeRow row : candidates) {
+            Shortage shortage = missing.apply(row);
+            nearest = nearest == null || shortage.compareTo(nearest) < 0 ? shortage : nearest;
         }
         if (nearest != null) {
             return "the next would start with " + nearest.describe();
@@ -84,6 +85,14 @@ record NearestFit(ClusterCapacity capacity, NodeSet scope) {
         boolean keptOff =
                 rows(NodeSet.range(0, capacity.size()).without(scope)).anyMatch(row -> TaskFilter.allAllow(fixed, row));
         return keptOff ? "no further node is left for it" : "no further node that it may use is ready";
+    }
+
+    /** Returns the allowed nodes that are busy, or else the idle ones, on which nothing more can become free. */
+    private static List<NodeRow> busyIfAny(List<NodeRow> rows, List<TaskFilter> filters) {
+        Map<Boolean, List<NodeRow>> byIdle = rows.stream()
+                .filter(row -> TaskFilter.allAllow(filters, row))
+                .collect(Collectors.partitioningBy(NodeRow::isIdle));
+        return byIdle.get(byIdle.get(false).isEmpty());
     }
 
     /** Returns whether the node could fit one task if it were empty, ignoring consumables. It runs for every node, and so uses no stream. */

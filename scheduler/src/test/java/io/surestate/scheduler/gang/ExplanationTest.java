@@ -38,6 +38,14 @@ class ExplanationTest {
     }
 
     @Test
+    void namesTheBusyNodeAndNotAnIdleOneThatTakesATaskAlready() {
+        Site site = new Site();
+        site.fill(5);
+        assertThat(why(site, group("w", 12, line(7, 1_000))))
+                .isEqualTo("group w: 11 of 12 tasks fit; the next would start with 7 devices more on n05");
+    }
+
+    @Test
     void devicesThatAreNotJoinedSaySo() {
         ExtendedRequirements linked =
                 new ExtendedRequirements(0, 0, List.of(), List.of(), false, 400_000_000_000L, List.of());
