@@ -424,6 +424,9 @@ public final class FeatureLevels {
     /** A job can have one volume of a fabric pool for all its tasks. */
     public static final int SHARED_VOLUMES = 14;
 
+    /** All servers filter jobs by waiting, by interruption, by domains and by subtenants. */
+    public static final int JOB_FILTERS = 14;
+
     /**
      * This is the level of the last release, and the lowest at which servers answer clients and run controllers. Only apply knows
      * the levels up to this one, because stored logs have entries of each.

@@ -7,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.RaiseFeatureLevelRequest;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.client.SurestateException;
@@ -23,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -73,6 +77,7 @@ class RollingUpgradeTest {
                     assertRaiseRefused(api);
                     replaceServer(cluster, (leader + step) % 3, cluster::useOwnClassPath);
                     load.awaitMore(100);
+                    assertListsNoRunningJobAsWaiting(layout, (leader + step) % 3);
                     changeTenantsAndReservations(layout, "t" + step);
                     changeResources(layout, "r" + step);
                     changeServicesAndConsumables(layout, "s" + step);
@@ -104,6 +109,20 @@ class RollingUpgradeTest {
                             assertThat(api.job(one.getKey()).getJob().getUid()).isEqualTo(one.getValue()));
             Digests.awaitEqual(layout);
             assertReleasedServerStops(cluster, released, api);
+        }
+    }
+
+    /** A leader of the last release would ignore this filter. */
+    private static void assertListsNoRunningJobAsWaiting(ClusterLayout layout, int server) {
+        ListJobsRequest request = ListJobsRequest.newBuilder()
+                .setIncludeWaitReasons(true)
+                .setFilter(JobFilter.newBuilder().setNamePrefix("service").setWaiting(true))
+                .build();
+        try (Api api = new Api(List.of(layout.endpoint(server)))) {
+            assertThat(api.client()
+                            .call(JobsGrpc.getListJobsMethod(), request, SOON)
+                            .getJobsList())
+                    .isEmpty();
         }
     }
 

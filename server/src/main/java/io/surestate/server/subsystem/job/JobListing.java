@@ -16,6 +16,7 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.NamedNodes;
 import io.surestate.server.subsystem.secret.JobSeals;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,8 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
         boolean forwarded = request.getIncludeWaitReasons()
                 && !api.leader().leading()
                 && !request.getRead().getStale()
-                && !api.leader().leaderHint().isEmpty();
+                && !api.leader().leaderHint().isEmpty()
+                && isKnownToEveryLeader(request);
         if (forwarded) {
             Replies.read(caller, () -> api.leader().unary(JobsGrpc.getListJobsMethod(), admit(request)));
             return;
@@ -37,6 +39,16 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
                 () -> api.pages()
                         .startOrContinue(request.getRead(), admit(request).getPage()),
                 start -> api.pool().submit(subject, () -> page(admit(request), start)));
+    }
+
+    /** Below the level, the leader may run the last release, which would ignore these filters. */
+    private boolean isKnownToEveryLeader(ListJobsRequest request) {
+        JobFilter filter = request.getFilter();
+        return api.reads().newest().state().meta().getFeatureLevel() >= FeatureLevels.JOB_FILTERS
+                || !(filter.getWaiting()
+                        || filter.getInterrupted()
+                        || request.getSubtenants()
+                        || NamedNodes.hasDomain(filter.getNodesList()));
     }
 
     private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
