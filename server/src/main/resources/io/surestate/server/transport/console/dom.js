@@ -59,7 +59,8 @@ export function age(instant, now = Date.now()) {
 /** One line of a longer text, which is the tooltip. */
 export const clipped = (text, full = text) => text && h('span', { className: 'clipped', title: printable(full) }, text);
 export const section = (title, ...children) => h('section', { className: 'stack' }, h('h2', {}, title), children);
-export const hiddenSection = (id, title, ...children) => Object.assign(section(title, children), { id, hidden: true });
+export const namedSection = (id, title, ...children) => Object.assign(section(title, children), { id });
+export const hiddenSection = (id, title, ...children) => Object.assign(namedSection(id, title, children), { hidden: true });
 export const columns = (...children) => h('div', { className: 'columns' }, children);
 
 /** A bar that is filled by a part of a whole, with a text beside it. */

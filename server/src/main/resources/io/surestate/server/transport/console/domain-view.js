@@ -3,7 +3,7 @@ import { actionButton, mayOperate } from './actions.js';
 import { get, path } from './api.js';
 import { describeGang } from './domains.js';
 import {
-  age, badge, errorBox, facts, h, hiddenSection, link, loading, panel, section, spacer, subjectErrorBox, toolbar, update,
+  age, badge, errorBox, facts, h, hiddenSection, link, loading, namedSection, panel, spacer, subjectErrorBox, toolbar, update,
 } from './dom.js';
 import { describeDrain, domainActions } from './drains.js';
 import { capitalized, count, hostRanges, naturalOrder, plural, sum, tally, withLocalTimes } from './format.js';
@@ -107,7 +107,7 @@ export function domainView(context) {
     });
   }
   store.subscribe(signal, refresh);
-  const part = (id, heading, table) => Object.assign(section(heading, table.element), { id });
+  const part = (id, heading, table) => namedSection(id, heading, table.element);
   return [
     toolbar(title, state, spacer(), actions), missing, Object.values(errors), overview,
     part('faults', 'Faults', faults), interruptedSection, part('jobs', 'Jobs', jobs), part('windows', 'Present and coming windows', windows),

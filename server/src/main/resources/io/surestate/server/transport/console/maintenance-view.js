@@ -2,7 +2,7 @@
 import { actionButton, deletion, futureTime, mayOperate } from './actions.js';
 import { get, path } from './api.js';
 import {
-  age, badge, errorBox, facts, h, hiddenSection, loading, nodeLink, panel, section, someOf, spacer, subjectErrorBox, time, toolbar, update,
+  age, badge, errorBox, facts, h, hiddenSection, loading, namedSection, nodeLink, panel, section, someOf, spacer, subjectErrorBox, time, toolbar, update,
 } from './dom.js';
 import { hostRanges, withLocalTimes } from './format.js';
 import { holderLink, holdersOf } from './holders.js';
@@ -70,7 +70,7 @@ export function maintenanceView(context) {
   topology.follow('names', signal, topologyErrors, () => {});
   return [
     toolbar(`Maintenance ${name}`, state, spacer(), actions), errors, topologyErrors, overview, failureSection,
-    Object.assign(section('Batches', batches.element), { id: 'batches' }),
+    namedSection('batches', 'Batches', batches.element),
   ];
 }
 

@@ -1,6 +1,6 @@
 // One tenant with those below it: quotas, limits, usage and jobs.
 import { get } from './api.js';
-import { errorBox, facts, h, link, note, panel, section, spacer, subjectErrorBox, toolbar, update } from './dom.js';
+import { errorBox, facts, h, link, namedSection, note, panel, section, spacer, subjectErrorBox, toolbar, update } from './dom.js';
 import { capitalized, count } from './format.js';
 import { JobList } from './job-list.js';
 import { scopeChoice } from './jobs-view.js';
@@ -43,8 +43,8 @@ export function tenantView(context) {
   followJobs();
   return [
     toolbar(`Tenant ${tenant}`, note('All figures include the tenants below it.')), errors, usageErrors, topologyErrors, tree.element, limits,
-    Object.assign(section(`Usage in the last ${count(USAGE_DAYS)} days`, usage.element), { id: 'usage' }),
-    Object.assign(section('Jobs', h('div', { className: 'toolbar' }, scope.element, spacer(), link('Search its jobs', 'jobs', { show: 'all', tenant })), jobs.element), { id: 'jobs' }),
+    namedSection('usage', `Usage in the last ${count(USAGE_DAYS)} days`, usage.element),
+    namedSection('jobs', 'Jobs', h('div', { className: 'toolbar' }, scope.element, spacer(), link('Search its jobs', 'jobs', { show: 'all', tenant })), jobs.element),
   ];
 }
 
