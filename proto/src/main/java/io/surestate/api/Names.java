@@ -44,7 +44,10 @@ public final class Names {
                 && DNS_SUBDOMAIN.matcher(value).matches();
         return fits
                 ? Optional.empty()
-                : problem(field, value, "a name of lower-case letters, digits, '-' and '.', 1-253 characters");
+                : problem(
+                        field,
+                        value,
+                        "a name of lower-case letters, digits, '-' and '.', 1-63 characters, or 253 with dots");
     }
 
     /** Groups: a DNS label of at most 63 characters. */

@@ -219,6 +219,12 @@ class JobAdmissionTest {
     }
 
     @Test
+    void namesTheLimitThatALongNameBreaks() {
+        assertThatThrownBy(() -> admit(GOOD.toBuilder().setName("a".repeat(64)).build()))
+                .hasMessageContaining("1-63 characters");
+    }
+
+    @Test
     void takesTheLongestName() {
         String longest = String.join(".", Collections.nCopies(4, "a".repeat(62))) + ".a";
         assertThat(longest).hasSize(253);
