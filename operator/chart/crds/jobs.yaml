@@ -652,7 +652,7 @@ spec:
                 on_lease_end: {description: "This is another spelling of onLeaseEnd.", type: string, pattern: '(?i)^(STOP|KEEP)$'}
                 movable: {description: "Migrate the gang when one of its devices is quarantined, or one of its nodes is too hot or near its power limit. Default: false.", x-kubernetes-preserve-unknown-fields: true, maxItems: 0, maxProperties: 0, anyOf: [{minimum: 1, maximum: 0}], pattern: '(?i)^(true|false|yes|no|on|off)$'}
                 labels: {description: "Up to 64 labels. A key has up to 253 letters, digits and `._/-`, a value up to 253 characters. Default: none.", type: object, additionalProperties: {type: string}}
-                timeLimit: {description: "How long each attempt may hold its resources, 1s to 3650d; then the job fails. Default: no limit.", type: string}
+                timeLimit: {description: "How long each attempt may run once all its tasks have started, 1s to 3650d; then the job fails. Default: no limit.", type: string}
                 time_limit: {description: "This is another spelling of timeLimit.", type: string}
                 notBefore: {description: "Earliest start, in RFC 3339. Default: none.", type: string}
                 not_before: {description: "This is another spelling of notBefore.", type: string}

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -94,6 +95,9 @@ final class CommandPage {
     }
 
     private static String lines(String[] help) {
-        return String.join("\n", help).replace("%n", "\n").replace("%%", "%").strip();
+        return Pattern.compile("%[n%]")
+                .matcher(String.join("\n", help))
+                .replaceAll(escape -> escape.group().formatted())
+                .strip();
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
                 "Change the time limit, priority or other scheduling fields of a job, or of an array and its elements.",
         footer = {
             "",
-            "Only an admin can extend the time limit of a job that has started.",
+            "Only an admin or an operator of a login host can extend the time limit of a job that has started.",
             "",
             "Examples:",
             "  ssctl job update train --time 12h",
@@ -41,7 +41,7 @@ public final class JobUpdate extends ClusterCommand {
             names = "--time",
             paramLabel = "LIMIT",
             description =
-                    "Time limit of each attempt, counted from its placement: 1h30m, Slurm's forms, or infinite. Default: unchanged.")
+                    "Time limit of each attempt, counted from the start of its tasks: 1h30m, Slurm's forms, or infinite. Default: unchanged.")
     private Optional<String> time = Optional.empty();
 
     @Option(
