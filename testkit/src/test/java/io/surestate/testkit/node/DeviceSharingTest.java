@@ -94,7 +94,7 @@ class DeviceSharingTest {
     @Test
     void refusesSharingInElasticGroupsAndUnknownModes() throws Exception {
         assertThat(shell.run(RUN + "--min-count 1 --device-sharing all -- true").output())
-                .contains("NONE in an elastic group");
+                .contains("NONE in an elastic or independent group");
         assertThat(shell.run(RUN + "--gpu-share 600m --device-sharing all -- true")
                         .output())
                 .contains("NONE with fractions");
