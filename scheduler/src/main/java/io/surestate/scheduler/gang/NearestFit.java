@@ -12,10 +12,8 @@ import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -89,10 +87,10 @@ record NearestFit(ClusterCapacity capacity, NodeSet scope) {
 
     /** Returns the allowed nodes that are busy, or else the idle ones, on which nothing more can become free. */
     private static List<NodeRow> busyIfAny(List<NodeRow> rows, List<TaskFilter> filters) {
-        Map<Boolean, List<NodeRow>> byIdle = rows.stream()
-                .filter(row -> TaskFilter.allAllow(filters, row))
-                .collect(Collectors.partitioningBy(NodeRow::isIdle));
-        return byIdle.get(byIdle.get(false).isEmpty());
+        List<NodeRow> allowed =
+                rows.stream().filter(row -> TaskFilter.allAllow(filters, row)).toList();
+        List<NodeRow> busy = allowed.stream().filter(row -> !row.isIdle()).toList();
+        return busy.isEmpty() ? allowed : busy;
     }
 
     /** Returns whether the node could fit one task if it were empty, ignoring consumables. It runs for every node, and so uses no stream. */
