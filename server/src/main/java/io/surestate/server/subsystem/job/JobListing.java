@@ -20,17 +20,17 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Answers ListJobs. Any server does, but only the leader knows why jobs wait. Thread-safe. */
 record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
     void answer(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
-        boolean forwarded = request.getIncludeWaitReasons()
+        boolean needsLeader = request.getIncludeWaitReasons()
                 && !api.leader().leading()
                 && !request.getRead().getStale()
-                && !api.leader().leaderHint().isEmpty()
-                && isKnownToEveryLeader(request);
-        if (forwarded) {
-            Replies.read(caller, () -> api.leader().unary(JobsGrpc.getListJobsMethod(), admit(request)));
+                && !api.leader().leaderHint().isEmpty();
+        if (needsLeader && !hasNewFilters(request)) {
+            Replies.read(caller, () -> forward(request));
             return;
         }
         String subject = Integer.toString(request.getFilter().getOwnersList().hashCode());
@@ -38,17 +38,22 @@ record JobListing(ApiContext api, JobWaits waits, JobSeals seals) {
                 caller,
                 () -> api.pages()
                         .startOrContinue(request.getRead(), admit(request).getPage()),
-                start -> api.pool().submit(subject, () -> page(admit(request), start)));
+                start -> needsLeader && start.view().state().meta().getFeatureLevel() >= FeatureLevels.JOB_FILTERS
+                        ? forward(request)
+                        : api.pool().submit(subject, () -> page(admit(request), start)));
     }
 
-    /** Below the level, the leader may run the last release, which would ignore these filters. */
-    private boolean isKnownToEveryLeader(ListJobsRequest request) {
+    /** A leader that runs the last release would ignore these filters. */
+    private static boolean hasNewFilters(ListJobsRequest request) {
         JobFilter filter = request.getFilter();
-        return api.reads().newest().state().meta().getFeatureLevel() >= FeatureLevels.JOB_FILTERS
-                || !(filter.getWaiting()
-                        || filter.getInterrupted()
-                        || request.getSubtenants()
-                        || NamedNodes.hasDomain(filter.getNodesList()));
+        return filter.getWaiting()
+                || filter.getInterrupted()
+                || request.getSubtenants()
+                || NamedNodes.hasDomain(filter.getNodesList());
+    }
+
+    private CompletableFuture<ListJobsResponse> forward(ListJobsRequest request) {
+        return api.leader().unary(JobsGrpc.getListJobsMethod(), admit(request));
     }
 
     private ListJobsResponse page(ListJobsRequest request, Pages.Start start) {
